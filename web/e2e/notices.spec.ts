@@ -1,13 +1,13 @@
-/** What the app says about the installation itself: the demo's banner, the drill notice and the system warnings. */
+/** What the app says about the installation itself: the drill notice and the system warnings. */
 
 import type { Page } from '@playwright/test';
-import { AdminService, Role } from '../src/gen/millpool/v1/admin_pb';
-import { ChannelKind, ReviewRule } from '../src/gen/millpool/v1/company_pb';
+import { AdminService } from '../src/gen/millpool/v1/admin_pb';
+import { ChannelKind } from '../src/gen/millpool/v1/company_pb';
 import { FulfilmentService } from '../src/gen/millpool/v1/fulfilment_pb';
 import { Cluster, freePorts, midMonthClock } from './support/cluster';
 import { addShop, BUYER, OPERATOR, region, seedRules, todo, trackedOrder } from './support/jobs';
 import { pageTexts } from './support/pdf';
-import { addPerson, book, id, openAs, tokenOf } from './support/seed';
+import { book, id, openAs, tokenOf } from './support/seed';
 import { button, confirm } from './support/shop';
 import { expect, switchLanguage, test } from './support/test';
 
@@ -29,44 +29,8 @@ async function openDeliveryNote(page: Page) {
   await expect(page.getByRole('article')).toBeVisible();
 }
 
-const title = (page: Page) => page.getByRole('heading', { level: 1 });
 const banner = (page: Page) => page.getByRole('complementary', { name: 'Demo' });
 const drill = (page: Page) => page.getByRole('note', { name: 'Drill' });
-
-test('the demo gives the clock’s speed and three things to try for each role', async ({ page }) => {
-  await start(() => [...midMonthClock(2)(), '--demo', 'true']);
-  const planner = await addShop(cluster, 'jialing', '嘉陵精密', 'mill', 120, ReviewRule.NEW_PARTS);
-  await addShop(cluster, 'beibei', '北碚机械', 'mill');
-  await addPerson(cluster, 'auditor', Role.AUDITOR);
-  for (const plant of ['beibei', 'jialing', 'beibei']) await bookFor(plant);
-
-  await page.goto(cluster.url);
-  await expect(banner(page)).toContainText('The clock runs 2 times as fast: an hour passes in 30 min.');
-  await banner(page).getByRole('link', { name: 'as a plant' }).click();
-  await expect(page.getByLabel('Email or phone')).toHaveValue('plant');
-
-  const links = banner(page).getByRole('link');
-  for (const [login, task] of [[BUYER, 'Sent'], [planner, 'Accept'], ['auditor'], [OPERATOR]]) {
-    await openAs(page, cluster, login);
-    await expect(links).toHaveCount(3);
-    for (const link of (await links.all()).reverse()) {
-      await expect(title(page)).toBeVisible();
-      const before = await title(page).textContent();
-      await link.click();
-      await expect(page).toHaveURL(cluster.url + (await link.getAttribute('href'))!);
-      if (login !== 'auditor') await expect(title(page)).not.toHaveText(before!);
-      await expect(title(page)).not.toHaveText(/not found/i);
-    }
-    if (task) await expect(button(page, task).first()).toBeVisible();
-  }
-
-  await page.goto(cluster.url);
-  await expect(title(page)).toHaveText('Pool plan');
-  await button(page, 'Hide').click();
-  await page.reload();
-  await expect(button(page, 'Things to try')).toBeVisible();
-  await expect(links).toHaveCount(0);
-});
 
 test('a drill copy says so on every page and printed sheet, and a fast clock alone shows no notice', async ({
   page,
@@ -90,6 +54,7 @@ test('a drill copy says so on every page and printed sheet, and a fast clock alo
   expect(await printed('note.pdf')).toEqual([stamped]);
 
   await openAs(page, cluster, OPERATOR, '/settings?tab=policy');
+  await page.getByText('Advanced settings').click();
   await expect(button(page, 'Save policy')).toBeVisible();
   const sheets = await printed('policy.pdf');
   expect(sheets.length).toBeGreaterThan(1);

@@ -218,14 +218,14 @@ fn refused(found: &v1::GetInsightsResponse, output: &mut Output) -> Result<(), F
 }
 
 fn plans(found: &v1::GetInsightsResponse, output: &mut Output) -> Result<(), Failure> {
-    let mut sheet = Sheet::new(&["TIME", ">COST", ">SAVED", ">BOUND", ">GAP", ">MOVED"]);
+    let mut sheet = Sheet::new(&["TIME", ">COST", ">LOWERED BY", ">BOUND", ">GAP", ">MOVED"]);
     for run in &found.optimisations {
-        let [cost, saved, bound] =
+        let [cost, lowered, bound] =
             [run.cost_fen, run.cost_before_fen - run.cost_fen, run.bound_fen].map(display::money);
         sheet.row([
             display::time(run.at_s, &output.clock),
             cost,
-            saved,
+            lowered,
             bound,
             gap(run.cost_fen, run.bound_fen),
             run.moved.to_string(),

@@ -4,7 +4,7 @@ use crate::outage::Outage;
 use crate::pace::{self, NO_SEARCH};
 use crate::report::{self, Report};
 use crate::stage::{REQUEST_ID_KEEP_S, Stage};
-use crate::{month_end, own, visitor};
+use crate::{month_end, own, shaft, visitor};
 use anyhow::{Context as _, ensure};
 use millpool_cli::client::Client;
 use millpool_demo::alliance::{Alliance, DAY_S};
@@ -14,8 +14,7 @@ use millpool_demo::cluster::Cluster;
 use millpool_demo::ledger::Standing;
 use millpool_demo::patience::{PATIENCE, eventually};
 use millpool_demo::spreadsheets;
-use millpool_proto::v1::message_argument::Value;
-use millpool_proto::v1::{Action, BookingStatus, TimelineEvent};
+use millpool_proto::v1::{Action, Booking, BookingStatus, DisturbanceCause, Fulfilment};
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
@@ -27,6 +26,7 @@ pub(crate) async fn close(stage: Stage, outage: Option<Outage>) -> anyhow::Resul
     let Stage { args, bin_dir, alliance, pace, mut cluster, operator, market, observer, imported, .. } =
         stage;
     let mut faults = stage.staff.await?;
+    faults.extend(stage.estimators.await?);
     let mut planners = stage.planners.await?;
     faults.extend(planners.refusal.take().filter(|_| args.seconds.is_some()));
     let witness = args.data.join("agents").join(&alliance.plants[0].id);
@@ -53,12 +53,15 @@ pub(crate) async fn close(stage: Stage, outage: Option<Outage>) -> anyhow::Resul
     let fulfilments = custody::gather(&operator, &evidence.bookings).await.context("reading the jobs")?;
     faults.extend(fulfilments.iter().flat_map(custody::judge));
     let own = planners.review(&operator, &mut faults).await.context("reading the own work")?;
+    let comparison =
+        eventually("comparing the plan", async || Ok(operator.compare_plan(Default::default()).await?))
+            .await?;
     let is_visitor = |buyer: &str| {
         buyer == visitor::BUYER || alliance.members.iter().any(|member| buyer == own::buyer_of(&member.id))
     };
     let mut by_hand = Vec::new();
     for (booking, fulfilment) in evidence.bookings.iter().zip(&fulfilments) {
-        let lacked_material = fulfilment.timeline.iter().any(is_missing_material);
+        let lacked_material = has_lacked_material(booking, fulfilment);
         for ledger in [&market.ledger, &imported].into_iter().filter(|_| lacked_material) {
             ledger.postponed(&booking.id, fulfilment.promised_by_s);
             // An order whose material is missing again and again is cancelled.
@@ -108,6 +111,7 @@ pub(crate) async fn close(stage: Stage, outage: Option<Outage>) -> anyhow::Resul
         fulfilments,
         promises,
         own,
+        comparison,
         outage,
         faults,
         repeated,
@@ -122,21 +126,19 @@ pub(crate) async fn close(stage: Stage, outage: Option<Outage>) -> anyhow::Resul
 async fn stable_evidence(operator: &Client, alliance: &Alliance) -> anyhow::Result<Evidence> {
     let began = Instant::now();
     loop {
-        // In real time, work can begin in the hour before the start.
-        let evidence = evidence::gather(operator, alliance.blueprint.start_s - 3600).await?;
+        // The shaft was made before the start.
+        let evidence = evidence::gather(operator, alliance.blueprint.start_s - shaft::HEAD_START_S).await?;
         if evidence.at_one_revision || began.elapsed() > PATIENCE {
             return Ok(evidence);
         }
     }
 }
 
-/// Whether the event gives its booking a new promise for lack of material. A visitor can report that, and it times out when the
+/// Whether a booking got a new promise for lack of material. A visitor can report that, and it times out when the
 /// simulated staff fall days behind the fast clock.
-fn is_missing_material(event: &TimelineEvent) -> bool {
-    let mut outcomes = event.typed_summary.iter().flat_map(|summary| &summary.args);
-    event.action() == Action::ReportMaterialMissing
-        || outcomes
-            .any(|arg| matches!(&arg.value, Some(Value::Message(it)) if it.id == "event-material-missing"))
+fn has_lacked_material(booking: &Booking, fulfilment: &Fulfilment) -> bool {
+    booking.disturbances.iter().any(|it| it.cause() == DisturbanceCause::MaterialMissing)
+        || fulfilment.timeline.iter().any(|event| event.action() == Action::ReportMaterialMissing)
 }
 
 /// Draws the plan through the command that everybody has.

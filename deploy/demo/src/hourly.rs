@@ -135,12 +135,17 @@ fn is_done(command: &v1::RemoteCommand) -> bool {
     command.outcome.as_ref().is_some_and(|outcome| outcome.verdict() == RemoteVerdict::Done)
 }
 
+/// Whether the agent refused a command without consent, and so before it looked at the interlocks.
 fn lacked_consent(command: &v1::RemoteCommand) -> bool {
-    command
-        .outcome
-        .iter()
-        .flat_map(|outcome| &outcome.typed_words)
-        .any(|words| words.id == "remote-no-consent")
+    command.outcome.as_ref().is_some_and(|outcome| {
+        outcome.verdict() == RemoteVerdict::Refused
+            && outcome.consent.is_empty()
+            && outcome.interlocks.is_empty()
+    })
+}
+
+fn is_done_with_consent(command: &v1::RemoteCommand) -> bool {
+    is_done(command) && command.outcome.as_ref().is_some_and(|outcome| !outcome.consent.is_empty())
 }
 
 /// Books the simulated machine's first slot from `from_s` on for [`tour`], and returns the booking's id and start.
@@ -215,7 +220,8 @@ pub(crate) async fn tour(cluster: &Cluster, plant: &Client, booking_id: &str) ->
     })
     .await?;
     let interlocks =
-        eventually("starting", async || send(request(&id, RemoteVerb::Start), is_done).await).await?;
+        eventually("starting", async || send(request(&id, RemoteVerb::Start), is_done_with_consent).await)
+            .await?;
     eventually("waiting for the cut", async || shows(|view| view.started).await).await?;
     Ok(format!(
         "{booking_id} hired the SIMULATED machine by the hour: its program was released, a start without consent was refused, and \

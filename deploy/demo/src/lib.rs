@@ -1,19 +1,14 @@
-//! Code shared by the demo, load runs and fault runs: the demo alliance, a cluster of real processes, and
-//! the checks that hold its answers against what it did afterwards.
+//! A sample alliance on a cluster of real processes, shared by the demo, the benchmarks and the fault tests.
 //!
-//! - [`alliance`]: 23 members, their plants, machines, offers and orders, drawn from a seed.
-//! - [`clock`]: the alliance's clock, which may run faster than the wall's.
-//! - [`cluster`]: three coordinators as processes; [`agents`]: the plants' agents as a process.
-//! - [`interrupt`]: breaking off.
-//! - [`patience`]: waiting for a condition.
-//! - [`ports`]: ports that are free, and stay so.
-//! - [`setup`]: the alliance, put through the public API.
-//! - [`spreadsheets`]: the alliance and an order list, loaded with `millpool import`.
-//! - [`small`]: small orders, where many are needed.
-//! - [`ledger`]: what clients were told; [`checks`]: whether it is so.
+//! - [`alliance`] generates 23 members with their plants, machines, offers and orders from a seed. [`small`]
+//!   generates small orders for load tests.
+//! - [`cluster`] and [`agents`] start the coordinators and the plants' agents, on free [`ports`]. Their
+//!   [`clock`] may run faster than real time.
+//! - [`setup`] registers the alliance through the public API, and [`spreadsheets`] through `millpool import`.
+//! - [`ledger`] records the responses that clients got, and [`checks`] compares them with the final state.
+//! - [`patience`] waits for a condition, and [`interrupt`] for Ctrl-C or SIGTERM.
 //!
-//! Only the contract and its client are known here. **Invariant:** no check shares code with the
-//! coordinator or the solver: what is held against the plan is written anew, from the contract.
+//! **Invariant:** the checks use only the public API. They share no code with the coordinator or the solver.
 
 pub mod agents;
 pub mod alliance;

@@ -13,8 +13,6 @@ pub(crate) struct Seen {
     pub(crate) optimisations: u64,
     /// Operations that it moved.
     pub(crate) moved: u64,
-    /// What all of them together took off the plan's cost, fen.
-    pub(crate) saved_fen: i64,
 }
 
 /// Follows the plan until it is dropped.
@@ -58,11 +56,10 @@ impl Seen {
             summary.last_optimisation.as_ref().map_or(0, |optimisation| optimisation.committed_revision)
         };
         if committed(&summary) > committed(&self.summary)
-            && let Some(Optimisation { cost_before_fen, cost_fen, moved, .. }) = &summary.last_optimisation
+            && let Some(Optimisation { moved, .. }) = &summary.last_optimisation
         {
             self.optimisations += 1;
             self.moved += u64::from(*moved);
-            self.saved_fen += cost_before_fen - cost_fen;
         }
         self.summary = summary;
     }

@@ -35,6 +35,14 @@ impl Pace {
         AllianceClock::reading(at_s * 1000, wall_ms(), self.scale.min(SLOW_SCALE))
     }
 
+    /// Moves the slow clock forward to `at_s`, with the optimiser off. The wall clock cannot skip, and stays as it is.
+    pub(crate) async fn skip_to(self, cluster: &mut Cluster, at_s: i64) -> anyhow::Result<()> {
+        if self.scale > 1 && at_s > cluster.clock().now_s() {
+            change(cluster, NO_SEARCH, |now_s| self.slow(now_s.max(at_s))).await?;
+        }
+        Ok(())
+    }
+
     /// A fast clock that continues from `at_s`.
     pub(crate) fn fast(self, at_s: i64) -> AllianceClock {
         AllianceClock::reading(at_s * 1000, wall_ms(), self.scale)

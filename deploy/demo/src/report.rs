@@ -12,7 +12,8 @@ use millpool_demo::checks::Fault;
 use millpool_demo::checks::evidence::Evidence;
 use millpool_demo::checks::promises::Promises;
 use millpool_proto::v1::{
-    Action, Booking, BookingStatus, Fulfilment, JobStage, OwnTotals, PlanSummary, Settlement, Window,
+    Action, Booking, BookingStatus, ComparePlanResponse, Fulfilment, JobStage, OwnTotals, PlanMeasures,
+    PlanSummary, Settlement, Window,
 };
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -29,6 +30,7 @@ pub(crate) struct Report {
     pub(crate) fulfilments: Vec<Fulfilment>,
     pub(crate) promises: Promises,
     pub(crate) own: own::Summary,
+    pub(crate) comparison: ComparePlanResponse,
     pub(crate) outage: Option<Outage>,
     pub(crate) faults: Vec<Fault>,
     /// Requests that were repeated.
@@ -55,6 +57,7 @@ pub(crate) fn table(report: &Report) -> String {
     section(kept(report));
     section(fulfilment(&report.fulfilments));
     section(pool(report));
+    section(comparison(&report.comparison));
     section(optimisation(report));
     section(times(report));
     section(checks(report));
@@ -216,14 +219,31 @@ fn optimisation(report: &Report) -> Vec<(&'static str, String)> {
     let seen = &report.seen;
     rows.push((
         "all optimisations",
-        format!(
-            "{} improved plans, {} operations moved, {} saved",
-            seen.optimisations,
-            seen.moved,
-            money(seen.saved_fen)
-        ),
+        format!("{} improved plans, {} operations moved", seen.optimisations, seen.moved),
     ));
     rows
+}
+
+fn comparison(compared: &ComparePlanResponse) -> Vec<(&'static str, String)> {
+    let describe = |measures: Option<PlanMeasures>| {
+        let measures = measures.unwrap_or_default();
+        format!(
+            "{} miss their promise; {} h past due dates; {} h of changeovers; production cost {}",
+            measures.orders_after_promise,
+            measures.after_due_s / 3600,
+            measures.changeover_s / 3600,
+            money(measures.cost_fen)
+        )
+    };
+
+    vec![
+        (
+            "open orders compared",
+            format!("{} of {}", compared.orders - compared.orders_unplaced, compared.orders),
+        ),
+        ("as planned", describe(compared.planned)),
+        ("first come, first served", describe(compared.first_come)),
+    ]
 }
 
 fn times(report: &Report) -> Vec<(&'static str, String)> {
@@ -268,9 +288,9 @@ pub(crate) fn plan_in_brief(summary: &PlanSummary) -> String {
         None => String::new(),
     };
     format!(
-        "{} open bookings, {} of lent time booked, cost {}{gap}, {} at risk",
+        "{} open bookings, {} machine hours, cost {}{gap}, {} at risk",
         summary.bookings_open,
-        share(summary.booked_s, summary.open_s),
+        summary.booked_s / 3600,
         money(summary.cost_fen),
         summary.bookings_at_risk
     )

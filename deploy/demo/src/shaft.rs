@@ -1,18 +1,26 @@
 //! One order from booking to inspected parts: a shaft that is turned at one plant and milled at another, with a decline,
-//! a counter, a new drawing revision and two rejected pieces. It is reported by hand, before the agents start.
+//! a counter, a new drawing revision and two rejected pieces. It is reported by hand in the week before the demo's, and the
+//! clock skips from one step to the next.
 
+use crate::pace::Pace;
+use crate::week::office_time;
 use crate::{drawings, names};
 use anyhow::{Context as _, ensure};
 use millpool_cli::client::Client;
 use millpool_cli::display::money;
 use millpool_demo::alliance::{Alliance, DAY_S};
-use millpool_demo::clock::AllianceClock;
 use millpool_demo::cluster::Cluster;
 use millpool_demo::patience::PATIENCE;
 use millpool_proto::v1::report_work_request::Report;
 use millpool_proto::v1::{self, ActRequest, Action, Fulfilment, MachineClass, PlantJob, Todo, TodoKind};
 use std::time::{Duration, Instant};
 
+/// How long before the demo's week the shaft is ordered.
+pub(crate) const HEAD_START_S: i64 = 7 * DAY_S;
+/// Each operation runs this much ahead of the plan.
+const EARLY_S: i64 = 300;
+/// From the end of the work to the buyer's inspection, at least.
+const DELIVERY_S: i64 = 3 * 3600;
 const PIECES: u32 = 20;
 const REJECTED: u32 = 2;
 const FIXTURE_FEN: i64 = 18_000;
@@ -46,31 +54,40 @@ impl Party {
         self.act(self.todo(kind).await?.subject_id, action, details).await
     }
 
-    async fn hand_to(&self, receiver: &Party) -> anyhow::Result<()> {
-        self.answer(
-            TodoKind::Send,
-            Action::Send,
-            ActRequest { carrier: "厂车".into(), ..Default::default() },
-        )
-        .await?;
-        receiver.answer(TodoKind::Receive, Action::Receive, ActRequest::default()).await
+    async fn send(&self) -> anyhow::Result<()> {
+        let by_van = ActRequest { carrier: "厂车".into(), ..Default::default() };
+        self.answer(TodoKind::Send, Action::Send, by_van).await
     }
 
-    /// Reports the start and the finish together, so that the planned time is charged.
-    async fn make(&self, clock: AllianceClock) -> anyhow::Result<()> {
+    async fn receive(&self) -> anyhow::Result<()> {
+        self.answer(TodoKind::Receive, Action::Receive, ActRequest::default()).await
+    }
+
+    /// Receives the pieces and machines them at the planned times.
+    async fn make(&self, cluster: &mut Cluster, pace: Pace, planned: &v1::Assignment) -> anyhow::Result<()> {
+        pace.skip_to(cluster, planned.start_s - EARLY_S).await?;
+        self.receive().await?;
+
         let Todo { booking_id, operation, machine_id, pieces, .. } = self.todo(TodoKind::Start).await?;
+        let report = |report| {
+            let machine_id = machine_id.clone();
+            let request = v1::ReportWorkRequest {
+                machine_id,
+                report: Some(report),
+                confirmed: true,
+                ..Default::default()
+            };
+            self.client.report_work(request)
+        };
+        let started =
+            v1::OperationStarted { booking_id: booking_id.clone(), operation, ..Default::default() };
+        report(Report::Started(started)).await?;
+
+        pace.skip_to(cluster, planned.end_s - EARLY_S).await?;
         let finished =
             v1::OperationFinished { booking_id, operation, pieces_good: pieces, ..Default::default() };
-        let (report, at_s) = (Some(Report::Finished(finished)), clock.now_s());
-        let request = v1::ReportWorkRequest {
-            machine_id,
-            report,
-            at_s,
-            started_at_s: at_s,
-            confirmed: true,
-            ..Default::default()
-        };
-        Ok(self.client.report_work(request).await.map(drop)?)
+        report(Report::Finished(finished)).await?;
+        Ok(())
     }
 
     /// As the operator: waits until both operations are scheduled, and covers a stand-in above the price limit.
@@ -140,7 +157,7 @@ async fn book(client: Client, buyer: &str, alliance: &Alliance, now_s: i64) -> a
         size: Some(v1::Size { x_mm: 180, y_mm: 60, z_mm: 60 }),
         mass_g: 4000,
         route: vec![operation(MachineClass::Lathe, 180), operation(MachineClass::Mill, 360)],
-        due_s: now_s + 7 * DAY_S,
+        due_s: now_s + 4 * DAY_S,
         details: Some(v1::OrderDetails {
             diameter_mm: 60,
             drawings: vec![drawings::upload(&client, "传动轴 A版.pdf", &drawings::shaft(40)).await?],
@@ -155,18 +172,39 @@ async fn book(client: Client, buyer: &str, alliance: &Alliance, now_s: i64) -> a
         }),
         ..Default::default()
     };
-    let booked = client.book(v1::BookRequest { order: Some(order), ..Default::default() }).await?;
+
+    let option = with_costlier_turning(&client, &order).await?;
+    let booked = client.book(v1::BookRequest { order: Some(order), option, ..Default::default() }).await?;
     Ok(Party { client, booking_id: booked.booking.unwrap_or_default().id })
+}
+
+/// The cheapest option without the plant that turns most cheaply. That plant can then stand in within the promised price.
+async fn with_costlier_turning(buyer: &Client, order: &v1::Order) -> anyhow::Result<Option<v1::Option>> {
+    let cheapest = async |excluded_plants| {
+        let order = Some(v1::Order { excluded_plants, ..order.clone() });
+        let options = buyer.quote(v1::QuoteRequest { order, ..Default::default() }).await?.options;
+        anyhow::Ok(
+            options.into_iter().min_by_key(|option| option.price.as_ref().map(|price| price.total_fen)),
+        )
+    };
+
+    let best = cheapest(Vec::new()).await?.context("no plants can make it")?;
+    let second = cheapest(vec![best.assignments[0].plant_id.clone()]).await?;
+    Ok(second.map(|option| v1::Option { promised_by_s: option.flexible_promised_by_s, ..option }))
 }
 
 /// Plays the order through. Returns the milling job, and an account of what happened.
 pub(crate) async fn run(
-    cluster: &Cluster,
+    cluster: &mut Cluster,
     alliance: &Alliance,
     buyer: &str,
-    clock: AllianceClock,
+    pace: Pace,
 ) -> anyhow::Result<(PlantJob, String)> {
-    let buyer = book(cluster.client(&format!("buyer:{buyer}"), 0)?, buyer, alliance, clock.now_s()).await?;
+    let opens_s = office_time(cluster.clock().now_s());
+    pace.skip_to(cluster, opens_s).await?;
+
+    let buyer =
+        book(cluster.client(&format!("buyer:{buyer}"), 0)?, buyer, alliance, cluster.clock().now_s()).await?;
     let party = |token: &str| {
         anyhow::Ok(Party { client: cluster.client(token, 0)?, booking_id: buyer.booking_id.clone() })
     };
@@ -186,7 +224,7 @@ pub(crate) async fn run(
     buyer.revise_drawing().await.context("revising the drawing")?;
     buyer.act(milling.id, Action::Message, saying("B 版图纸：键槽长度由 40 改为 50，其余不变")).await?;
 
-    for (sender, maker) in [(&buyer, &turner), (&turner, &miller)] {
+    for maker in [&turner, &miller] {
         maker
             .answer(
                 TodoKind::AcknowledgeDrawing,
@@ -194,10 +232,18 @@ pub(crate) async fn run(
                 ActRequest { drawing_revision: 2, ..Default::default() },
             )
             .await?;
-        sender.hand_to(maker).await?;
-        maker.make(clock).await?;
     }
-    miller.hand_to(&buyer).await?;
+
+    buyer.send().await?;
+    for (operation, maker) in [&turner, &miller].into_iter().enumerate() {
+        let planned = operator.booking().await?.assignments;
+        maker.make(cluster, pace, planned.get(operation).context("an operation is unscheduled")?).await?;
+        maker.send().await?;
+    }
+
+    let arrives_s = office_time(cluster.clock().now_s() + DELIVERY_S);
+    pace.skip_to(cluster, arrives_s).await?;
+    buyer.receive().await?;
     buyer
         .answer(
             TodoKind::InspectParts,

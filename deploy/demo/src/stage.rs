@@ -8,7 +8,7 @@ use crate::own::{self, Planners};
 use crate::pace::{self, NO_SEARCH, Pace, SEARCH_MS};
 use crate::screen::Screen;
 use crate::week::{Week, office_time};
-use crate::{hourly, month_end, overtime, report, shaft, staff, supplies, visitor};
+use crate::{estimators, hourly, month_end, overtime, report, shaft, staff, supplies, visitor};
 use anyhow::{Context as _, ensure};
 use millpool_cli::client::Client;
 use millpool_demo::agents::{Agents, Fate};
@@ -48,6 +48,7 @@ pub(crate) struct Stage {
     pub(crate) market: Arc<Market>,
     pub(crate) observer: Observer,
     pub(crate) staff: JoinHandle<Vec<Fault>>,
+    pub(crate) estimators: JoinHandle<Option<Fault>>,
     pub(crate) planners: JoinHandle<Planners>,
     /// The member for which the visitor plans.
     pub(crate) visitor_member: String,
@@ -75,12 +76,15 @@ pub(crate) async fn set_up(
         folder: data_dir.join("tables"),
     };
     // The wall clock may be just before the end of a shift, so its alliance starts an hour later.
-    let start_s = cluster.clock().now_s().div_euclid(60) * 60 + if pace.scale == 1 { 3600 } else { 0 };
+    let start_s = cluster.clock().now_s().div_euclid(60) * 60
+        + if pace.scale == 1 { 3600 } else { shaft::HEAD_START_S };
     let alliance = own::without_blocks(Alliance::new(Blueprint::demo(args.seed, start_s)));
     found(&operator, &importer, &alliance, screen).await?;
     let (milling, story) =
-        shaft::run(&cluster, &alliance, visitor::BUYER, cluster.clock()).await.context("making the shaft")?;
+        shaft::run(&mut cluster, &alliance, visitor::BUYER, pace).await.context("making the shaft")?;
     screen.say(&story);
+    pace.skip_to(&mut cluster, start_s).await?;
+
     let remote = hourly::prepare(&operator, &alliance, &milling.plant_id, &data_dir)
         .await
         .context("letting machines by the hour")?;
@@ -128,6 +132,11 @@ pub(crate) async fn set_up(
         moved = Some(count);
     }
 
+    let estimators = estimators::start(&cluster, &alliance, stopped.clone())?;
+    if has_tour {
+        screen.say(&estimators::tour(&cluster).await.context("asking for a price")?);
+    }
+
     let clock = pace::change(&mut cluster, SEARCH_MS, |now_s| pace.fast(now_s)).await?;
     let agents = start_agents(&cluster, &alliance)?;
     screen.say(&format!(
@@ -153,6 +162,7 @@ pub(crate) async fn set_up(
         market,
         observer,
         staff,
+        estimators,
         planners: tokio::spawn(planners.top_up(clock, stopped.clone())),
         visitor_member,
         imported,
@@ -194,10 +204,9 @@ async fn found(
     setup::apply_preset(operator).await.context("applying the recommended preset")?;
     importer.alliance(operator, alliance).await.context("creating the alliance")?;
     screen.say(&format!(
-        "{} members imported {} machines from spreadsheets, and lend them from {}",
+        "{} members imported {} machines from spreadsheets, and lend them",
         alliance.members.len(),
         alliance.machines.len(),
-        report::time(alliance.blueprint.start_s),
     ));
     month_end::set_terms(operator).await.context("setting the commercial terms")?;
     staff::register(operator, alliance, (visitor::BUYER, visitor::BUYER_NAME))

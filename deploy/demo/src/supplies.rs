@@ -3,7 +3,7 @@
 use futures::future::try_join_all;
 use millpool_cli::client::{Client, ClientError};
 use millpool_demo::alliance::Alliance;
-use millpool_proto::v1::{PriceList, PutPriceListRequest, SupplyRate};
+use millpool_proto::v1::{PriceList, PutPriceListRequest, Supplies, SupplyRate};
 
 /// A name, fen per kilogram, fen per piece, the minimum in fen, and the lead time in days.
 type Row = (&'static str, i64, i64, i64, u32);
@@ -49,6 +49,18 @@ pub(crate) async fn offer(
         },
     );
     Ok(try_join_all(requests).await?.len())
+}
+
+/// The rates that a plant states in an answer, for the supplies that its list lacks.
+pub(crate) fn unlisted_rates(unlisted: Supplies) -> PriceList {
+    let material = SupplyRate { fen_per_kg: 3200, minimum_fen: 8000, lead_days: 2, ..Default::default() };
+    let usual = price_list(100);
+
+    PriceList {
+        materials: unlisted.material.then_some(material).into_iter().collect(),
+        delivery: usual.delivery.filter(|_| unlisted.delivery),
+        ..usual
+    }
 }
 
 /// The list at a percentage of the usual prices per kilogram, rounded to 10 fen.

@@ -11,7 +11,7 @@ use millpool_proto::v1::{self, MaterialSupply, Role, TodoKind};
 /// The buyer company of whoever visits the demo.
 pub(crate) const BUYER: &str = "visitor";
 pub(crate) const BUYER_NAME: &str = "岚鸢机器人";
-/// The booking that waits for the plant's review. `web/src/shell/DemoBanner.tsx` links to it.
+/// The booking that waits for the plant's review. `web/src/demo/stops.ts` links to it.
 pub(crate) const TO_REVIEW: &str = "b000002";
 /// The booking that waits for the buyer's material. The banner links to it too.
 const TO_SEND: &str = "b000003";
@@ -38,6 +38,8 @@ pub(crate) async fn prepare(cluster: &Cluster, milling: &v1::PlantJob, now_s: i6
         (site.review, site.review_above_fen) = (v1::ReviewRule::NewParts.into(), 0);
     }
     plant.put_company(v1::PutCompanyRequest { company, ..Default::default() }).await?;
+    set_day_shift(&plant, &milling.plant_id).await?;
+
     let details = v1::OrderDetails {
         drawings: vec![drawings::upload(&buyer, "法兰.pdf", &drawings::flange()).await?],
         diameter_mm: 125,
@@ -118,6 +120,24 @@ pub(crate) async fn prepare(cluster: &Cluster, milling: &v1::PlantJob, now_s: i6
     Ok(())
 }
 
+/// Gives a plant the shifts that its planning board asks for. Its lent machines have their own.
+async fn set_day_shift(plant: &Client, plant_id: &str) -> anyhow::Result<()> {
+    let request = v1::GetCalendarRequest { plant_id: plant_id.into(), ..Default::default() };
+    let mut calendar = plant.get_calendar(request).await?.calendar.unwrap_or_default();
+    calendar.shifts =
+        vec![v1::Shift { weekdays: (1..=5).collect(), start_minute: 8 * 60, end_minute: 18 * 60 }];
+
+    let expected_revision = calendar.revision;
+    plant
+        .put_calendar(v1::PutCalendarRequest {
+            calendar: Some(calendar),
+            expected_revision,
+            ..Default::default()
+        })
+        .await?;
+    Ok(())
+}
+
 /// Sets the policy's review time, and returns the previous one.
 async fn set_review_time(operator: &Client, review_s: u32) -> anyhow::Result<u32> {
     let mut previous_s = 0;
@@ -145,11 +165,13 @@ pub(crate) async fn waiting_tasks(cluster: &Cluster, member_id: &str) -> anyhow:
     Ok(due_s)
 }
 
-/// Where to sign in as each role.
+/// Where to begin.
 pub(crate) fn sign_ins(cluster: &Cluster) -> String {
-    let lines =
-        LOGINS.map(|(login, ..)| format!("\n  {login:<9} {}/sign-in?login={login}", cluster.web_url(0)));
-    format!("the web app is ready; every login has the password {PASSWORD}\n{}\n", lines.concat())
+    format!(
+        "the web app is ready:\n\n  {}/sign-in?demo=start\n\n  Its banner switches roles. The logins are {}, with the password {PASSWORD}.\n",
+        cluster.web_url(0),
+        LOGINS.map(|(login, ..)| login).join(", ")
+    )
 }
 
 /// The alliance with its plants and machines as they are now, because a visitor may have edited them.

@@ -14,11 +14,9 @@ test('the demo’s banner', async ({ page, start }) => {
   await seedJob(cluster);
   const banner = page.getByRole('complementary', { name: 'Demo' });
   await page.goto(cluster.url);
-  await banner.getByRole('link', { name: 'as a plant' }).click();
-  await expect(page.getByLabel('Email or phone')).toHaveValue('plant');
   await audit(page, 'demo-sign-in', 'src /sign-in', banner);
   await openAs(page, cluster, OPERATOR, '/plan');
-  await audit(page, 'demo-plan', 'operator /plan', banner.getByRole('link'));
+  await audit(page, 'demo-plan', 'operator /plan', banner.getByRole('button', { name: 'Break a machine' }));
 });
 
 test('the drill notice', async ({ page, start }) => {

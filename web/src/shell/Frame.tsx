@@ -1,20 +1,22 @@
 import { UserOutlined } from '@ant-design/icons';
-import { type ReactNode, Suspense, useEffect } from 'react';
+import { lazy, type ReactNode, Suspense, useEffect } from 'react';
 import { Link, NavLink, useLocation } from 'react-router';
 import { may } from '../auth/rights';
 import { connected } from '../api/retry';
 import { session } from '../auth/session';
 import { useT } from '../i18n';
 import { useStore } from '../lib/store';
+import { screenOf } from '../purchase/paths';
 import { DialogHost } from '../ui/DialogHost';
 import { Loading } from '../ui/Loaded';
 import { Notice } from '../ui/Notice';
 import type { NavItem } from './area';
 import { CrashBoundary } from './CrashBoundary';
-import { DemoBanner } from './DemoBanner';
 import { LanguageButton } from './LanguageButton';
 import { NotFound } from './NotFound';
 import { ExitBanner, SideSwitch } from './Company';
+
+const DemoBanner = lazy(() => import('../demo/DemoBanner'));
 
 interface Props {
   nav?: NavItem[];
@@ -26,14 +28,15 @@ interface Props {
 /** The bar, the navigation and the main region. On a phone the navigation is a tab bar at the bottom. */
 export function Frame({ nav = [], banner, children }: Props): ReactNode {
   const t = useT();
-  const person = useStore(session)?.person;
+  const { person, isDemo } = useStore(session) ?? {};
   const { pathname, search, hash } = useLocation();
   const isOpen = ({ duties }: NavItem): boolean => !person || !duties || may(person, duties);
   const tabs = nav.filter((item) => isOpen(item) && !item.hidden);
   const isAllowed = nav.filter(({ to }) => `${pathname}/`.startsWith(`${to}/`)).every(isOpen);
+  const screen = screenOf(pathname);
   useEffect(() => {
     window.scrollTo(0, 0);
-  }, [pathname]);
+  }, [screen]);
   return (
     <>
       <header className="bar no-print">
@@ -56,7 +59,11 @@ export function Frame({ nav = [], banner, children }: Props): ReactNode {
         )}
         <div className="bar-end">
           <SideSwitch />
-          <Link to={`/help?for=${pathname}`} state={pathname + search + hash} className="bar-button">
+          <Link
+            to={`/help?for=${encodeURIComponent(pathname + search)}`}
+            state={pathname + search + hash}
+            className="bar-button"
+          >
             {t('Help', '帮助')}
           </Link>
           <LanguageButton />
@@ -67,7 +74,7 @@ export function Frame({ nav = [], banner, children }: Props): ReactNode {
           )}
         </div>
       </header>
-      <DemoBanner />
+      <Suspense>{isDemo && <DemoBanner />}</Suspense>
       <main id="main" tabIndex={-1}>
         {!useStore(connected) && (
           <div role="status" className="offline no-print">
@@ -80,7 +87,7 @@ export function Frame({ nav = [], banner, children }: Props): ReactNode {
         <ExitBanner />
         {banner}
         <Notice />
-        <CrashBoundary key={pathname}>
+        <CrashBoundary key={screen}>
           <DialogHost>
             <Suspense fallback={<Loading />}>{isAllowed ? children : <NotFound />}</Suspense>
           </DialogHost>

@@ -29,12 +29,8 @@ pub fn judge(booking: &Fulfilment) -> Vec<Fault> {
     );
     let mut covered = std::collections::BTreeSet::new();
     for job in &booking.jobs {
-        let events = booking.timeline.iter().filter(|event| event.subject_id == job.id);
-        let was_offered = events.filter_map(|event| event.typed_summary.as_ref()).any(|summary| {
-            ["event-job-offered", "event-job-accepted-by-rule"].contains(&summary.id.as_str())
-        });
         match (job.stage(), job.end_cause()) {
-            (JobStage::Ended, EndCause::Replanned) => require(!was_offered, CAUSE),
+            (JobStage::Ended, EndCause::Replanned) => require(!job.was_offered, CAUSE),
             (JobStage::Ended, cause) => require(cause != EndCause::Unspecified, CAUSE),
             _ => require(job.operations.iter().all(|k| covered.insert((&job.booking_id, k))), TRACKED),
         }
@@ -54,17 +50,15 @@ pub fn judge(booking: &Fulfilment) -> Vec<Fault> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use millpool_proto::v1::{LotStatus, PartTransfer, PlantJob, TimelineEvent, TypedMessage};
+    use millpool_proto::v1::{LotStatus, PartTransfer, PlantJob};
 
     fn broken(change: fn(&mut Fulfilment)) -> Vec<&'static str> {
-        let typed_summary = Some(TypedMessage { id: "event-job-offered".into(), args: Vec::new() });
         let mut booking = Fulfilment {
             is_tracked: true,
             status: BookingStatus::Confirmed.into(),
-            jobs: vec![PlantJob { operations: vec![0], ..Default::default() }],
+            jobs: vec![PlantJob { operations: vec![0], was_offered: true, ..Default::default() }],
             lots: vec![LotStatus { quantity: 5, pieces_there: 4, pieces_lost: 1, ..Default::default() }],
             transfers: vec![PartTransfer { pieces: 5, ..Default::default() }],
-            timeline: vec![TimelineEvent { typed_summary, ..Default::default() }],
             ..Default::default()
         };
         change(&mut booking);

@@ -69,7 +69,7 @@ pub(crate) struct Summary {
     pub(crate) plants: usize,
     pub(crate) added: usize,
     pub(crate) totals: v1::OwnTotals,
-    /// The next seven days of their lent machines, as the operator sees them.
+    /// The next seven days of their machines, as the operator sees them.
     pub(crate) load: v1::WeekLoad,
 }
 
@@ -156,13 +156,7 @@ impl Planners {
         }
         let load =
             operator.get_machine_load(v1::GetMachineLoadRequest { weeks: 1, ..Default::default() }).await?;
-        let is_lent = |id: &str| self.alliance.machines.iter().any(|machine| machine.id == id);
-        for week in load
-            .machines
-            .iter()
-            .filter(|it| it.plans_own_work && is_lent(&it.machine_id))
-            .flat_map(|it| &it.weeks)
-        {
+        for week in load.machines.iter().filter(|it| it.plans_own_work).flat_map(|it| &it.weeks) {
             summary.load.working_s += week.working_s;
             summary.load.own_s += week.own_s;
             summary.load.pool_s += week.pool_s;

@@ -33,7 +33,7 @@ pub(super) enum Style {
     Machining,
     /// The same, reported by its agent.
     Reported,
-    /// Whole routes and assemblies, with assumed progress. It starts with a late order, and has a buyer account.
+    /// Whole routes and assemblies, with assumed progress. It starts with late orders, and has a buyer account.
     Routes,
 }
 
@@ -69,16 +69,32 @@ impl Shop {
         if self.style == Style::Routes {
             let days = [Shift { weekdays: (1..=6).collect(), start_minute: 8 * 60, end_minute: 17 * 60 }];
             machines.extend(NAMED_MACHINES.map(|(name, group)| machine(name, group, &days)));
-            // It cannot be on time at its plant, and has not started when a visitor arrives.
-            if let Some(late) = orders.get_mut(1) {
-                (late.due_s, late.note) = (late.release_s + 4 * 3600, "客户要求提前交货".into());
-            }
+            orders.extend(self.peak(alliance.blueprint.start_s));
         }
         let plants = vec![v1::OwnPlant {
             plant_id: self.plant.id.clone(),
             reports_progress: self.style == Style::Reported,
         }];
         v1::OwnChange { plants, machines, orders, ..Default::default() }
+    }
+
+    /// Assemblies that overload the bench from the third day on, so that a visitor finds late orders that overtime can save.
+    fn peak(&self, start_s: i64) -> impl Iterator<Item = OwnOrder> {
+        let parts = ["泵头总成", "滑阀组件", "减速箱总成", "输入轴总成", "分度盘总成", "夹爪组件"];
+
+        (0..).zip(parts).map(move |(number, part): (i64, &str)| OwnOrder {
+            reference: format!("JJ-{}", 101 + number),
+            plant_id: self.plant.id.clone(),
+            quantity: 60,
+            steps: vec![step("装配", BENCHES, 900, 300)],
+            release_s: start_s + 2 * DAY_S,
+            // Two are due each evening.
+            due_s: start_s + (2 + number / 2) * DAY_S + 15 * 3600,
+            part: part.into(),
+            customer: BUYER_NAMES[number as usize].into(),
+            note: "客户要求提前交货".into(),
+            ..Default::default()
+        })
     }
 
     /// The orders whose material arrives in a period.

@@ -1,9 +1,12 @@
 //! Optimisation: the open work as the solver's [`Problem`], the [`Optimiser`] that searches it, and the [`Pending`] result that is
 //! committed in independent groups of moves. Nothing here waits or reads a clock; `background` runs the rounds.
 
+#[doc(hidden)]
+pub mod comparison;
 mod descent;
 mod exact;
 mod export;
+mod first_come;
 mod groups;
 mod optimiser;
 mod overtime;

@@ -63,11 +63,6 @@ export function CostTrend({ points, since }: { points: Optimisation[]; since: st
         figures={[
           { label: t('Latest cost', '最新成本'), value: format.money(last.costFen), note: format.dateTime(last.atS) },
           {
-            label: t('Saved by that run', '本次优化节省'),
-            value: format.money(last.costBeforeFen - last.costFen),
-            note: t(`Operations moved: ${last.moved}`, `调整了 ${last.moved} 道工序`),
-          },
-          {
             label: t('Lower bound', '成本下界'),
             value: format.money(last.boundFen),
             note: t('No plan can cost less', '任何排产方案都不会更低'),
@@ -78,8 +73,8 @@ export function CostTrend({ points, since }: { points: Optimisation[]; since: st
       <Section
         title={costTitle}
         hint={t(
-          `Work that had not started, after each optimisation since ${first}.`,
-          `自 ${first} 起，每次优化后未开工部分的成本。`,
+          `Work that had not started, after each optimisation since ${first}. The cost rises with new orders, and includes a penalty for lateness that nobody pays.`,
+          `自 ${first} 起，每次优化后未开工部分的成本。该成本随新订单增加，且含延期罚分，罚分无需任何一方支付。`,
         )}
       >
         <Chart option={options.cost} label={costTitle} height={260} />

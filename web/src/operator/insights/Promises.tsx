@@ -1,14 +1,13 @@
-import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useMemo } from 'react';
 import type { GetPromiseHistoryResponse, PromiseCount } from '../../gen/millpool/v1/learning_pb';
 import { useT } from '../../i18n';
-import { learningService } from '../../learning/api';
 import { useFormat } from '../../lib/format';
 import { Chart } from '../../ui/Chart';
 import { Figures } from '../../ui/Figures';
 import { Loaded } from '../../ui/Loaded';
 import { PlainTable } from '../../ui/PlainTable';
 import { Section } from '../../ui/Section';
+import { usePromiseHistory } from './api';
 import { Risks } from './Risks';
 
 function achieved({ kept, decided }: PromiseCount): number | undefined {
@@ -44,11 +43,6 @@ function History({ history }: { history: GetPromiseHistoryResponse }): ReactNode
     <div className="stack">
       <Figures
         figures={[
-          {
-            label: keptLabel,
-            value: format.percent(achieved(total)),
-            note: `${format.number(total.kept)} / ${format.number(total.decided)}`,
-          },
           {
             label: statedLabel,
             value: format.percent(stated(total)),
@@ -97,10 +91,6 @@ function History({ history }: { history: GetPromiseHistoryResponse }): ReactNode
 
 /** Achieved against stated confidence. */
 export function Promises(): ReactNode {
-  const query = useQuery({
-    queryKey: ['operator', 'promises'],
-    queryFn: () => learningService.getPromiseHistory({}),
-    refetchInterval: 30_000,
-  });
+  const query = usePromiseHistory();
   return <Loaded query={query}>{(history) => <History history={history} />}</Loaded>;
 }

@@ -39,7 +39,7 @@ export function Selection({ bar, row, onClear }: { bar: Bar; row: Row; onClear: 
   const order = booking && [
     booking.order?.reference,
     buyerName(booking.buyer),
-    t(`promised by ${promised}`, `承诺完工时间 ${promised}`),
+    t(`promised by ${promised}`, `承诺交期 ${promised}`),
   ];
   return (
     <div className="gantt-selection">

@@ -1,12 +1,12 @@
 import { Segmented, Select } from 'antd';
-import { lazy, type ReactNode, Suspense, useEffect, useMemo } from 'react';
+import { lazy, type ReactNode, Suspense, useEffect, useMemo, useState } from 'react';
 import { classId, useCatalogue } from '../../api/catalogue';
 import { useT } from '../../i18n';
 import { useParam } from '../../lib/useParam';
 import { Loading } from '../../ui/Loaded';
 import { namer, useMachines, usePlants } from '../data';
 import { Gantt } from './Gantt';
-import { buildModel, type PlanData } from './model';
+import { buildModel, loadsOf, type PlanData } from './model';
 
 const PlanTable = lazy(() => import('./PlanTable'));
 
@@ -51,9 +51,11 @@ export function Board({ data }: { data: PlanData }): ReactNode {
     () => ({ plant: namer(plants), machine: namer(machines), machineClass: catalogue.className }),
     [plants, machines, catalogue],
   );
+  // Rows must not change places while somebody reads them.
+  const [loads] = useState(() => loadsOf(data.plan));
   const model = useMemo(
-    () => buildModel(data, { plant, machineClass, booking }, names),
-    [data, plant, machineClass, booking, names],
+    () => buildModel(data, { plant, machineClass, booking }, names, loads),
+    [data, plant, machineClass, booking, names, loads],
   );
   const options = useMemo(() => {
     const of = (ids: string[], name = (id: string): string => id): FilterProps['options'] =>

@@ -4,12 +4,11 @@ import type { PlanSummary } from '../../gen/millpool/v1/plan_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { Figures } from '../../ui/Figures';
-import { gapOf } from './model';
 import { promisesNote } from './promises';
 
 export function Headline({ summary }: { summary: PlanSummary }): ReactNode {
   const [t, format] = [useT(), useFormat()];
-  const { bookingsOpen, bookingsAtRisk, assignments, costFen, bookedS, lastOptimisation } = summary;
+  const { bookingsOpen, bookingsAtRisk, assignments, costFen, bookedS, bookingsInDoubt } = summary;
   const [operations, hours] = [format.number(assignments), format.number(Number(bookedS) / 3600)];
   const promises = promisesNote(summary, t);
   return (
@@ -27,16 +26,16 @@ export function Headline({ summary }: { summary: PlanSummary }): ReactNode {
           note: bookingsAtRisk ? <Link to="/orders">{promises}</Link> : promises,
         },
         {
-          label: t('Plan cost', '计划成本'),
-          value: format.money(costFen),
-          note: t('Machining, setups, transport, lateness', '含加工、调机、运输、延期'),
+          label: t('In doubt', '按期把握不足'),
+          value: format.number(bookingsInDoubt),
+          note: t('On time as planned, with too little reserve', '按计划可按期，但余量不足'),
         },
         {
-          label: t('Optimality gap', '最优性差距'),
-          value: format.percent(gapOf(lastOptimisation)),
-          note: lastOptimisation
-            ? t('The most a perfect plan could save', '与理论最低成本的最大差距')
-            : t('Not optimised yet', '尚未进行优化'),
+          label: t('Plan cost', '计划成本'),
+          value: format.money(costFen),
+          note: (
+            <Link to="/insights">{t('With a penalty for lateness. See the results', '含延期罚分，查看运营成效')}</Link>
+          ),
         },
       ]}
     />

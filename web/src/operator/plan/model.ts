@@ -3,7 +3,7 @@
 import { classId } from '../../api/catalogue';
 import { type Bar, type BarState, type Model, type Row, spanOf } from '../../gantt/model';
 import { OperationState } from '../../gen/millpool/v1/booking_pb';
-import type { GetPlanResponse, Optimisation, PlanEntry } from '../../gen/millpool/v1/plan_pb';
+import type { GetPlanResponse, Optimisation, PlanEntry, PlanRow } from '../../gen/millpool/v1/plan_pb';
 
 export interface PlanData {
   plan: GetPlanResponse;
@@ -52,20 +52,38 @@ function barOf(entry: PlanEntry, data: PlanData, row: number): Bar {
   };
 }
 
-/** The machines that pass the filter, grouped by plant. A booking filter keeps the machines that work on it. */
-export function buildModel(data: PlanData, filter: Filter, names: Namers): Model {
+/** Each machine's booked seconds. */
+export function loadsOf({ entries }: GetPlanResponse): Map<string, number> {
+  const loads = new Map<string, number>();
+  for (const { machineId, assignment } of entries) {
+    if (assignment) loads.set(machineId, (loads.get(machineId) ?? 0) + Number(assignment.endS - assignment.startS));
+  }
+  return loads;
+}
+
+/**
+ * The machines that pass the filter, grouped by plant, the busiest by `loads` first. A booking filter keeps the machines that
+ * work on it. A machine that is neither lent nor booked shows only under its plant's filter.
+ */
+export function buildModel(data: PlanData, filter: Filter, names: Namers, loads: Map<string, number>): Model {
   const placed = data.plan.entries.filter((entry) => entry.assignment);
   const entries = grouped(placed, (entry) => entry.machineId);
   const changeovers = grouped(data.plan.changeovers, (changeover) => changeover.machineId);
   const { compare } = new Intl.Collator('zh', { numeric: true });
+  const loadOf = (rows: PlanRow[]): number =>
+    rows.reduce((sum, row) => sum + (loads.get(row.machineId) ?? 0), 0) / rows.length;
+  const isPooled = (row: PlanRow): boolean => row.open.length > 0 || entries.has(row.machineId);
+
   const machines = data.plan.rows
-    .filter((row) => !filter.plant || row.plantId === filter.plant)
+    .filter((row) => (filter.plant ? row.plantId === filter.plant : isPooled(row)))
     .filter((row) => !filter.machineClass || classId(row) === filter.machineClass)
     .filter((row) => !filter.booking || entries.get(row.machineId)?.some((entry) => entry.bookingId === filter.booking))
-    .sort((a, b) => compare(names.machine(a.machineId), names.machine(b.machineId)));
+    .sort((a, b) => loadOf([b]) - loadOf([a]) || compare(names.machine(a.machineId), names.machine(b.machineId)));
   const plants = [...grouped(machines, (row) => row.plantId)];
+  plants.sort(([a, ofA], [b, ofB]) => loadOf(ofB) - loadOf(ofA) || compare(names.plant(a), names.plant(b)));
+
   const rows: Row[] = [];
-  for (const [plantId, group] of plants.sort(([a], [b]) => compare(names.plant(a), names.plant(b)))) {
+  for (const [plantId, group] of plants) {
     const plantName = names.plant(plantId);
     rows.push({ name: plantName, detail: '', plantName, machines: group.length, open: [], changeovers: [], bars: [] });
     for (const machine of group) {
