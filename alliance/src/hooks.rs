@@ -103,6 +103,11 @@ impl State {
         self.reminders.purge(id);
     }
 
+    /// A shared delivery of these bookings has other lots, or another time.
+    pub(crate) fn on_delivery_changed(&mut self, bookings: &[BookingId]) {
+        self.touch_travellers(bookings);
+    }
+
     /// The premium for a call is due.
     pub(crate) fn on_overtime_settled(&mut self, lot: &Booking, call: &Call) {
         self.post_overtime(lot, call);
@@ -174,6 +179,7 @@ impl State {
     /// An operation's actual times were recorded, corrected or withdrawn.
     pub(crate) fn on_times_measured(&mut self, id: BookingId, operation: u32) {
         self.observe_times(id, operation);
+        self.record_measured_lot(id);
     }
 
     /// An operator is ruling on a dispute. Returns whether the handler posts the credit itself.
@@ -432,6 +438,16 @@ impl State {
         self.company_name(account)
     }
 
+    /// Whether a lot's typed times are so short that its plants must review it.
+    pub(crate) fn ask_has_short_times(&self, lot: BookingId) -> bool {
+        self.bookings().get(&lot).is_some_and(|lot| self.short_times(&lot.buyer, &lot.order).is_some())
+    }
+
+    /// Whether that can hold for an order whose buyer is unknown.
+    pub(crate) fn ask_may_have_short_times(&self, order: &Order) -> bool {
+        self.short_times_of_model(order).is_some()
+    }
+
     /// Whether a plant has stated an order's times itself.
     pub(crate) fn ask_has_plant_times(&self, order: &Order, plant: &PlantId) -> bool {
         self.has_plant_times(order, plant)
@@ -458,6 +474,11 @@ impl State {
     /// Whether pieces have left for a line's outside step or delivery.
     pub(crate) fn ask_has_sent(&self, lot: &Booking, line: &Line) -> bool {
         self.has_sent(lot, line)
+    }
+
+    /// Whether any of a lot's parts have left for the buyer.
+    pub(crate) fn ask_has_left(&self, lot: BookingId) -> bool {
+        self.has_left_for_buyer(lot)
     }
 
     /// How many of a lot's blanks its plant has bought.

@@ -82,7 +82,9 @@ impl State {
                     .any(|was| was.status == Status::Confirmed && was.at_risk())
         };
         let decided_at = match whole.status() {
-            Status::Completed => whole.completes_at(),
+            Status::Completed => {
+                whole.completes_at().map(|at| self.handed_over_at(&whole.first.order, Some(booking), at))
+            }
             Status::Cancelled => {
                 lots.iter().map(|lot| lot.over_at).max().filter(|at| *at > by || was_at_risk())
             }

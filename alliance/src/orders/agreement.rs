@@ -5,12 +5,12 @@ mod fixed_rules;
 mod lines;
 mod rules;
 
-pub use fixed::{FixedPrice, LotPrices, OfferedPrice, Priced, ProposedPrice};
+pub use fixed::{FixedPrice, LotPrices, OfferTerms, OfferedPrice, Priced, ProposedPrice};
 pub(crate) use fixed::{divided, not_fixable};
 pub use lines::{Cancelled, Earned, Late, Line, LineKind, LossCredit, Lost, Rule, Sheet, by_kind};
 
 use crate::base::declare::tables;
-use crate::base::id::{BookingId, MachineId};
+use crate::base::id::{BookingId, MachineId, PlantId};
 use crate::capacity::registry::Machine;
 use crate::orders::order::Objective;
 use crate::supplies::Supplies;
@@ -34,6 +34,23 @@ pub struct Agreement {
     pub supplies: Supplies,
     /// Its price. None if it was booked without fair outcomes.
     pub sheet: Option<Arc<Sheet>>,
+    /// The shared deliveries whose minimum its price includes.
+    pub deliveries: Vec<SharedDelivery>,
+    /// The other bookings whose deliveries it has joined.
+    pub delivered_with: Vec<BookingId>,
+}
+
+/// One trip for several orders of a purchase.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SharedDelivery {
+    /// The plant that drives.
+    pub plant: PlantId,
+    /// The least that it earns for that.
+    pub minimum_fen: i64,
+    /// The latest of the orders' promises, which are all for one day.
+    pub due: i64,
+    /// The bookings that have joined, in the order of their ids. It carries their lots that still end at the plant.
+    pub orders: Vec<BookingId>,
 }
 
 /// A machine's rates as they were accepted.
@@ -58,6 +75,8 @@ impl Agreement {
             rates: Vec::new(),
             supplies: Supplies::default(),
             sheet: None,
+            deliveries: Vec::new(),
+            delivered_with: Vec::new(),
         }
     }
 

@@ -36,7 +36,8 @@ const GAPS_MAX: usize = 32;
 /// A plant finishes a started lot within this time even if it lends no more, seconds.
 const PAUSE_MAX_S: i64 = 3 * 86_400;
 
-/// When work is expected to be complete. Times include the final wait, in seconds since the Unix epoch.
+/// When work is expected to be complete. Times include the final wait, in seconds since the Unix epoch. If the
+/// promise is for the arrival, all but `planned_at` include the delivery.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Forecast {
     /// By the plan.
@@ -106,7 +107,7 @@ impl State {
     pub fn forecast(&self, lots: &[Arc<Booking>]) -> Option<Forecast> {
         let whole = Whole::of(lots)?;
         let routes = whole.current().filter(|lot| lot.is_open()).map(|lot| Route::of(lot));
-        Some(self.forecast_routes(whole.completes_at()?, routes, lots))
+        Some(self.forecast_routes(&whole.first.order, whole.completes_at()?, routes, lots))
     }
 
     /// [`Forecast::confidence_bp`] for these lots; 0 while a step has no place.
@@ -119,6 +120,7 @@ impl State {
         let planned_at = places.iter().map(|place| place.end).fold(0, i64::max) + order.final_wait_s();
         let lots = places.chunks(order.route.len().max(1));
         self.forecast_routes(
+            order,
             planned_at,
             lots.map(|lot| Route { order, places: lot.iter().collect(), steps: &[] }),
             &[],
@@ -160,12 +162,14 @@ impl State {
 
     fn forecast_routes<'a>(
         &self,
+        order: &Order,
         planned_at: i64,
         routes: impl Iterator<Item = Route<'a>>,
         booked: &[Arc<Booking>],
     ) -> Forecast {
-        let (level_bp, mut completion) =
-            (self.service_level_bp().unwrap_or(0), Distribution::certain(planned_at));
+        let handed_over = |at| self.handed_over_at(order, booked.first().map(|lot| lot.id), at);
+        let level_bp = self.service_level_bp().unwrap_or(0);
+        let mut completion = Distribution::certain(handed_over(planned_at));
         let mut correction = Correction::NONE;
         if level_bp > 0 {
             let (routes, booked): (Vec<_>, Vec<_>) =
@@ -176,7 +180,7 @@ impl State {
         }
         let safe_at = completion
             .quantile(correction.model_bp(level_bp.into()))
-            .max(planned_at + self.policy.promise_slack_s);
+            .max(handed_over(planned_at + self.policy.promise_slack_s));
         Forecast {
             planned_at,
             likely_at: completion.quantile(CERTAIN_BP / 2),
@@ -263,7 +267,13 @@ impl<'a> Model<'a> {
                 ends = self.with_breakdown(station, window, ends);
             }
         }
-        ends.map(|end| end + order.final_wait_s())
+
+        let ready = ends.map(|end| end + order.final_wait_s());
+        let booked = self.booked.first().copied();
+        match self.state.promises_arrival(order, booked) {
+            true => ready.map(|at| self.state.handed_over_at(order, booked, at)),
+            false => ready,
+        }
     }
 
     /// Adds to `ends` the overrun of the work that is left in `window`.

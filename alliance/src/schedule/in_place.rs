@@ -92,7 +92,7 @@ impl State {
             return Ok(price);
         }
 
-        let promised_fen = old.promise.price.total_fen();
+        let promised_fen = old.promise.price.total_fen() + self.delivery_saving_fen(old);
         let full_fen = self.price(&old.order, machines)?.0.total_fen();
         if full_fen <= promised_fen {
             return Ok(price);

@@ -18,6 +18,7 @@ use crate::orders::order::{Objective, Order, Terms};
 use crate::orders::price::{Carbon, Price};
 use crate::schedule::line::{Occupation, Station};
 use crate::state::{Optimisation, State};
+use crate::supplies::Placed;
 use millpool_messages::{Message, msg};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -138,6 +139,13 @@ impl State {
 
     /// Writes the promise of a booking that has just been placed, within its terms.
     fn promise(&mut self, id: &BookingId, terms: &Terms) -> Result<(), Refusal> {
+        let lot = self.booking(id)?;
+        if self.may_share_delivery(&lot.order, None) {
+            let by =
+                self.promise_within(&lot.order, terms, std::slice::from_ref(lot), 0, lot.completes_at())?;
+            self.share_deliveries(*id, by, Placed::Anew);
+        }
+
         let mut booking = Booking::clone(self.booking(id)?);
         let (total, completes_at) = (booking.promise.price.total_fen(), booking.completes_at());
         let lots = std::slice::from_ref(self.booking(id)?);
@@ -180,7 +188,10 @@ impl State {
                 ),
             ));
         }
-        Ok(match self.service_level_bp().and_then(|_| self.forecast(lots)) {
+
+        let needs_forecast =
+            self.service_level_bp().is_some() || self.promises_arrival(order, lots.first().map(|lot| lot.id));
+        Ok(match needs_forecast.then(|| self.forecast(lots)).flatten() {
             Some(forecast) => self.promise_for(order, terms, &forecast),
             None => self.promise_by(order, terms, completes_at),
         })

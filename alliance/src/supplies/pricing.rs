@@ -181,8 +181,14 @@ impl State {
                 *agreed = AgreedSupplies { plant: plant.clone(), priced, rates };
             }
         }
+
+        let has_moved =
+            row.operations.last().map(|it| &it.plant) != old.operations.last().map(|it| &it.plant);
         if row != **old {
             self.supplies.lots.put(lot.id, Arc::new(row));
+        }
+        if self.shares_delivery(lot.id) {
+            self.follow_delivery(lot, has_moved);
         }
     }
 
@@ -191,6 +197,16 @@ impl State {
         let at = self.material_supplier(lot).map(|plant| self.supplied_from(&lot.order, plant, self.now));
         if let Some((at, row)) = at.and_then(|at| Some((at, self.supplies.lots.get_mut(&lot.id)?))) {
             Arc::make_mut(row).material_at = at;
+        }
+    }
+
+    /// Frees what is left of the review time, because the plant has accepted and can order the material now.
+    pub(crate) fn order_material_now(&mut self, lot: &Booking) {
+        let Some(plant) = self.material_supplier(lot) else { return };
+        let at = self.supplied_from(&lot.order, plant, self.now);
+
+        if let Some(row) = self.supplies.lots.get_mut(&lot.id).map(Arc::make_mut) {
+            row.material_at = row.material_at.min(at);
         }
     }
 

@@ -56,7 +56,7 @@ pub(crate) async fn of_cancelling(booking_id: &str, context: &mut Context<'_>) -
     let request = GetFulfilmentRequest {
         booking_id: booking_id.clone(),
         preview_cancellation: true,
-        consistency: None,
+        ..Default::default()
     };
     let response = client.get_fulfilment(request).await?;
     // An older coordinator ignores the preview, which must not pass for a free cancellation.

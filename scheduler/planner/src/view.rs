@@ -8,6 +8,7 @@ use millpool_alliance::MemberId;
 use millpool_alliance::command::Changes;
 use millpool_alliance::forecast::Forecast;
 use millpool_alliance::fulfilment::{Rules, Stop, Traveller};
+use millpool_alliance::learning::indication::ShortTimes;
 use millpool_alliance::learning::{MeasuredTimes, Series, SeriesKind};
 use millpool_alliance::line::Station;
 use millpool_alliance::overtime::{Call, Claim, Period};
@@ -125,7 +126,12 @@ impl<'a> View<'a> {
         fn on_the_road_until(lot: BookingId, operation: u32) -> Option<i64>;
         fn agreed_start(lot: &Booking, operation: u32) -> Option<i64>;
         fn review_ends(order: &Order, machine: &Machine) -> Option<i64>;
+        // An order's typed times, if they are far below what its blank suggests.
+        fn short_times(buyer: &PrincipalId, order: &Order) -> Option<ShortTimes>;
         fn material_arrives(order: &Order, from: i64) -> i64;
+        fn handed_over_at(order: &Order, lot: Option<BookingId>, ready_at: i64) -> i64;
+        fn ready_by(order: &Order, lot: Option<BookingId>, by: i64) -> i64;
+        fn delivery_saving_fen(lot: &Booking) -> i64;
         fn listed_supplies(order: &Order, k: usize, plant: &PlantId) -> Option<PricedSupplies>;
         fn offered_fen_per_piece(order: &Order, k: usize, plant: &PlantId) -> Option<i64>;
         fn supplies_fen_at(lot: &Booking, k: usize, plant: &PlantId) -> Option<i64>;

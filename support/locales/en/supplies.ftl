@@ -28,3 +28,4 @@ field-lead_days = the lead time in days
 amendment-delivery-priced = the delivery is priced and charged for the present address; agree on another with the plant by message
 note-mass-unusual = The material is priced for { SCALE($mass_g, by: 1000) } kg a piece, but a solid blank of this size has about { SCALE($solid_g, by: 1000) } kg. Enter the blank's mass, not the finished part's.
 table-supply-needs-mass = the price of what the plant supplies depends on the blank's mass; enter it in a mass column
+note-scope-arrival = The price covers setup, machining, transport between plants and delivery. { $material } { $steps } The promised date is when the parts arrive.

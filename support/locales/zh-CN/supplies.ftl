@@ -28,3 +28,4 @@ field-lead_days = 所需天数
 amendment-delivery-priced = 送货费已按现有地址计收。如需改送别处，请留言与工厂商定
 note-mass-unusual = 材料按每件 { SCALE($mass_g, by: 1000) } kg 计价，但该尺寸的实心毛坯约重 { SCALE($solid_g, by: 1000) } kg。请填写毛坯重量，而非成品重量。
 table-supply-needs-mass = 工厂提供的材料、外协和送货按毛坯重量计价，请在重量列中填写
+note-scope-arrival = 价格包含调机、加工、厂间运输和送货。{ $material }{ $steps }承诺日期为到货时间。

@@ -175,7 +175,9 @@ impl Buyer {
         let request_id = used.unwrap_or_else(|| self.client.fresh_request_id());
         self.used = Some(request_id.clone());
         let order = self.order();
-        let call = Call::Book { request_id: request_id.clone(), reference: order.reference.clone() };
+        let line = order.details.as_ref().map_or("", |details| &details.line);
+        let call =
+            Call::Book { request_id: request_id.clone(), reference: format!("{}{line}", order.reference) };
         let request = v1::BookRequest {
             request_id,
             order: Some(order),
@@ -293,7 +295,10 @@ fn add_supplies(random: &mut StdRng, order: &mut v1::Order) {
 
     if supplies.delivery {
         options.set_handover(v1::Handover::Deliver);
+        // Most are lines of one purchase, whose number all buyers use.
+        let line = random.random_bool(0.8).then(|| std::mem::replace(&mut order.reference, "PO-1".into()));
         order.details = Some(v1::OrderDetails {
+            line: line.unwrap_or_default(),
             contact_name: "Goods in".into(),
             contact_phone: "023 0000 0000".into(),
             delivery_address: "Gate 1".into(),

@@ -306,7 +306,7 @@ impl Replayed {
                 // Nothing is done under its id any more.
                 Command::Tick => None,
                 Command::Book { order, .. } | Command::Arrange { change: Change::Book { order, .. }, .. } => {
-                    Some(order.reference.clone())
+                    Some(name_of(order))
                 }
                 _ => Some(String::new()),
             };
@@ -499,8 +499,8 @@ fn is_true(
         }
         return match (result.as_ref().map(Reply::lots), booking) {
             (Err(refusal), _) => Err(format!("the log refuses it: {refusal}")),
-            (Ok([applied, ..]), _) if !is_asked(operation, &applied.order.reference) => {
-                Err(format!("order {} was booked", applied.order.reference))
+            (Ok([applied, ..]), _) if !is_asked(operation, &name_of(&applied.order)) => {
+                Err(format!("order {} was booked", name_of(&applied.order)))
             }
             (Ok(lots @ [_, ..]), Some(answered))
                 if !is_same_change(std::slice::from_ref(&**answered), &all_shown(state, lots.iter())) =>
@@ -527,6 +527,11 @@ fn is_true(
         ..without_read_facts(answered, &known, state)?
     };
     is_as_it_was(&shown, &known, state)
+}
+
+/// An order's reference and line, which no other order has.
+fn name_of(order: &millpool_alliance::Order) -> String {
+    format!("{}{}", order.reference, order.details.as_ref().map_or("", |details| &details.line))
 }
 
 fn is_asked(operation: &Operation, booked: &str) -> bool {

@@ -32,7 +32,11 @@ pub fn without_read_facts(
     let planned = wire::booking::whole_by(state, whole, 0);
 
     // The reader's clock can only add lateness.
-    if read.late_s < planned.late_s || read.late_s > 0 && !lots.iter().any(|lot| lot.is_open()) {
+    let mut legs = state.traveller(whole.first.id).into_iter().flat_map(|t| &t.transfers);
+    let awaits_delivery =
+        whole.first.order.supplies().delivery && legs.any(|leg| leg.to.is_buyer() && leg.sent_at == 0);
+    let can_be_late = awaits_delivery || lots.iter().any(|lot| lot.is_open());
+    if read.late_s < planned.late_s || read.late_s > 0 && !can_be_late {
         return Err(format!("it was {} s late by the plan, not {} s", planned.late_s, read.late_s));
     }
     if read.assignments != planned.assignments {

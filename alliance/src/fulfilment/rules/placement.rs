@@ -86,10 +86,12 @@ impl State {
         jobs().any(Job::is_current) || is_admitted && !jobs().any(|job| job.bars_plant)
     }
 
-    /// The plant to which an operation is tied by an offer, or will be by now.
+    /// The plant to which an operation is tied by a shared delivery or an offer, or will be by now.
     pub fn committed_plant(&self, lot: BookingId, operation: u32) -> Option<&PlantId> {
         let job = self.traveller(lot)?.job_of(lot, operation)?;
-        (job.was_offered || (1..=self.now).contains(&job.offer_at)).then_some(&job.plant)
+        let is_offered = job.was_offered || (1..=self.now).contains(&job.offer_at);
+
+        (is_offered || self.is_tied_by_delivery(lot, operation)).then_some(&job.plant)
     }
 
     /// The machine on which an operation is planned, or was last.
@@ -119,10 +121,7 @@ impl State {
     /// When a review of an order would end if it began now; None if the machine's plant would accept by rule. The plan cannot
     /// know the job yet, so it assumes a new part, and the whole route at this machine's rates.
     pub fn review_ends(&self, order: &Order, machine: &Machine) -> Option<i64> {
-        let rules =
-            self.policy.fulfilment.as_ref().filter(|_| {
-                !self.companies().is_empty() && !self.ask_has_plant_times(order, &machine.plant)
-            })?;
+        let rules = self.policy.fulfilment.as_ref()?;
         let pay_fen = || {
             let work = order
                 .route
@@ -130,7 +129,11 @@ impl State {
                 .map(|operation| price::reckon(operation, order.quantity, machine).cost_fen);
             work.sum::<i64>() + self.supplies_on(order, order.route.iter().map(|_| &machine.id)).total_fen()
         };
-        self.reviews(&machine.plant, pay_fen, || true)
+
+        let is_by_rule = !self.companies().is_empty()
+            && !self.ask_has_plant_times(order, &machine.plant)
+            && self.reviews(&machine.plant, pay_fen, || true);
+        (is_by_rule || self.ask_may_have_short_times(order))
             .then(|| self.working_after(Some(&machine.plant), self.now, rules.review_s))
     }
 
@@ -228,8 +231,13 @@ impl State {
     fn price_limit_fen(&self, lot: &Booking, tracked: &TrackedLot, moved_fen: i64) -> i64 {
         let is_buyers_doing = tracked.liable.as_ref().is_some_and(Account::is_buyer);
         let limit_bp = if is_buyers_doing { 0 } else { self.fulfilment_rules().stand_in_limit_bp };
+        // Sharing a delivery must not make a stand-in harder to find.
+        let saving_fen = if is_buyers_doing { 0 } else { self.delivery_saving_fen(lot).max(0) };
 
-        lot.promise.price.total_fen() + tracked.covered_fen + share(moved_fen, limit_bp.into(), WHOLE_BP)
+        lot.promise.price.total_fen()
+            + saving_fen
+            + tracked.covered_fen
+            + share(moved_fen, limit_bp.into(), WHOLE_BP)
     }
 
     /// Refuses moves that take an offered job from its plant without a disturbance, or that need the buyer's consent.

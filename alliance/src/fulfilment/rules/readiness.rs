@@ -68,6 +68,11 @@ impl State {
         }
 
         for lot in self.lots(&act.booking) {
+            let first_job = self.traveller(lot.id).and_then(|t| t.job_of(lot.id, 0));
+            if act.action == AcceptJob && first_job.is_some_and(|job| job.id == act.subject) {
+                self.order_material_now(&lot);
+            }
+
             for place in lot.steps.iter().filter(|step| step.is_planned()).flat_map(|step| &step.place) {
                 self.changes.machines.insert(place.machine.clone());
                 self.changes.plan = true;

@@ -37,6 +37,11 @@ impl State {
             .collect()
     }
 
+    /// Has this entry follow some bookings, although their lots have not changed.
+    pub(crate) fn touch_travellers(&mut self, bookings: &[BookingId]) {
+        self.fulfilment.touched.extend(bookings);
+    }
+
     /// The part that may change bookings, and so precedes billing. Bookings above `known` are new.
     pub(crate) fn prepare_travellers(&mut self, command: &Command, known: u64) {
         if self.policy.fulfilment.is_none() && self.travellers().is_empty() {

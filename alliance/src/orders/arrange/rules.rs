@@ -11,6 +11,7 @@ use crate::orders::lots::Whole;
 use crate::orders::order::{Objective, Order, Terms};
 use crate::schedule::rules::{MOVES_MAX, conflict, unchanged};
 use crate::state::State;
+use crate::supplies::Placed;
 use millpool_messages::msg;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -54,7 +55,7 @@ impl State {
                 let id = BookingId::numbered(self.bookings_given);
                 let first = self.new_lot(id, buyer, order, terms, *hold_s, layout);
                 self.add_lots(before, &first, layout, &Inherited::default())?;
-                self.promise_lots(&id, order, terms, None, None)?;
+                self.promise_lots(&id, order, terms, None, None, Placed::Anew)?;
                 id
             }
             Change::Amend { booking, order, terms, keeps_lots, fee_max_fen } => {
@@ -224,7 +225,14 @@ impl State {
         self.amend_agreement(whole, order, terms);
         self.add_lots(before, &model, layout, &inherited)?;
         self.amend_overtime(old.id);
-        self.promise_lots(&old.id, order, terms, Some(whole), stays_late.then_some(old.promise.by))
+        self.promise_lots(
+            &old.id,
+            order,
+            terms,
+            Some(whole),
+            stays_late.then_some(old.promise.by),
+            Placed::Anew,
+        )
     }
 
     fn extend(
@@ -270,7 +278,7 @@ impl State {
             Some(_) if is_waiting && order.due >= old.order.due => Some(old.promise.by.max(order.due)),
             _ => None,
         };
-        self.promise_lots(&old.id, order, terms, Some(whole), kept)
+        self.promise_lots(&old.id, order, terms, Some(whole), kept, Placed::AsBefore(old))
     }
 
     /// Changes where the parts of a booking go, whose work is over.
@@ -479,6 +487,7 @@ impl State {
         terms: &Terms,
         was: Option<Whole<'_>>,
         kept: Option<i64>,
+        placed: Placed<'_>,
     ) -> Result<(), Refusal> {
         let lots = self.lots(id);
         let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(id))?;
@@ -490,13 +499,24 @@ impl State {
             );
             return Err(Refusal::new(Reason::WrongStatus, message));
         };
-        let by =
-            self.promise_within(order, terms, &lots, whole.promise().price.total_fen(), Some(completes_at))?;
+
+        let may_share = self.may_share_delivery(order, Some(*id)) || self.shares_delivery(*id);
+        // A shared delivery's price depends on the promised time, and so is checked after it.
+        let known_fen = if may_share { 0 } else { whole.promise().price.total_fen() };
+        let by = self.promise_within(order, terms, &lots, known_fen, Some(completes_at))?;
         let standing = was.and_then(|was| {
             self.standing_promise(was, order, terms)
                 .filter(|old| *old < by && self.fits_promise(was, &lots, *old))
         });
-        self.set_promised_time(&lots, kept.or(standing).unwrap_or(by));
+        let by = kept.or(standing).unwrap_or(by);
+        self.set_promised_time(&lots, by);
+
+        if may_share {
+            self.share_deliveries(*id, by, placed);
+            let lots = self.lots(id);
+            let total_fen = lots.iter().map(|lot| lot.promise.price.total_fen()).sum();
+            self.promise_within(order, terms, &lots, total_fen, Some(completes_at))?;
+        }
         Ok(())
     }
 

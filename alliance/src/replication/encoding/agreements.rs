@@ -2,8 +2,8 @@
 
 use crate::base::encoding::encode;
 use crate::orders::agreement::{
-    AgreedRate, Agreement, FixedPrice, Line, LineKind, LossCredit, LotPrices, OfferedPrice, ProposedPrice,
-    Sheet,
+    AgreedRate, Agreement, FixedPrice, Line, LineKind, LossCredit, LotPrices, OfferTerms, OfferedPrice,
+    ProposedPrice, SharedDelivery, Sheet,
 };
 use crate::orders::order::Objective;
 use crate::supplies::Supplies;
@@ -11,7 +11,11 @@ use crate::supplies::Supplies;
 encode! { enum Objective { Cheapest = 1, Fastest = 2, Greenest = 3 } }
 encode! { struct Supplies { material, outside_steps, delivery } }
 encode! { struct AgreedRate { machine, setup_fen_per_hour, run_fen_per_hour } }
-encode! { struct Agreement { booking, objective, promised_by, deadline, rates, supplies, sheet } }
+encode! { struct SharedDelivery { plant, minimum_fen, due, orders } }
+encode! {
+    struct Agreement { booking, objective, promised_by, deadline, rates, supplies, sheet }
+    later { 20: deliveries, 21: delivered_with }
+}
 encode! {
     enum LineKind {
         Machining = 1, Setup = 2, Trip = 3, Material = 4, OutsideStep = 5, Delivery = 6, Overtime = 7, OneOff = 8,
@@ -27,4 +31,5 @@ encode! { struct Sheet { lines, credits, proposed } }
 encode! { struct ProposedPrice { job, fen_per_piece } }
 encode! { struct FixedPrice { operation, plant, fen_per_piece } }
 encode! { struct LotPrices { lot, prices } }
-encode! { struct OfferedPrice { enquiry, prices } }
+encode! { struct OfferedPrice { enquiry, prices, terms } }
+encode! { struct OfferTerms { plant, rates, mass_g, firm_from, valid_until } }

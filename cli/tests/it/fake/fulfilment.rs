@@ -47,7 +47,8 @@ impl FulfilmentService for Service {
         let (header, request) = (self.header(), request.into_inner());
         self.serve("GetFulfilment", |state| {
             let consequences = state.consequences_if(request.preview_cancellation);
-            Ok(GetFulfilmentResponse { header, fulfilment: Some(state.fulfilment.clone()), consequences })
+            let fulfilment = Some(state.fulfilment.clone());
+            Ok(GetFulfilmentResponse { header, fulfilment, consequences, purchase: Vec::new() })
         })
         .await
     }

@@ -175,7 +175,15 @@ impl Amendment<'_> {
         let command = |way: &Way| self.command(keeps_lots, way);
         let search = Continuation { state, planned, caller, whole, command: &command, gives_advice: true };
 
-        self.choice(command(&search.best(self.need(order))?))
+        let way = search.best(self.need(order)).or_else(|refusal| {
+            if !state.may_share_delivery(order, Some(whole.first.id)) {
+                return Err(refusal);
+            }
+            // The search prices a delivery of its own. The command has the limit, and may meet it by sharing one.
+            let terms = Terms { price_max_fen: None, ..self.terms.clone() };
+            search.best(Need { terms: &terms, ..self.need(order) })
+        })?;
+        self.choice(command(&way))
     }
 
     fn arrange(&self, keeps_lots: bool, layout: Layout) -> Command {

@@ -61,7 +61,7 @@ pub fn notes(state: &State, buyer: &Caller, order: &Order, ways: &[Way]) -> Vec<
     if state.policy().fulfilment.is_none() {
         return Vec::new();
     }
-    let mut notes = vec![Note::new("SCOPE", scope(order))];
+    let mut notes = vec![Note::new("SCOPE", scope(state, order))];
     notes.extend(plant_notes(state, order, ways));
     notes.extend(mass_note(order));
     let seats = ways.iter().flat_map(|way| &way.option.seats);
@@ -119,7 +119,7 @@ pub fn notes(state: &State, buyer: &Caller, order: &Order, ways: &[Way]) -> Vec<
 }
 
 /// What a price includes.
-fn scope(order: &Order) -> Message {
+fn scope(state: &State, order: &Order) -> Message {
     let all: Vec<u32> = (0..order.route.len() as u32).collect();
     let chosen = order.supplies_of(&all);
     if !chosen.any() {
@@ -137,6 +137,15 @@ fn scope(order: &Order) -> Message {
         true => msg!("note-scope-steps", "It includes the route's outside steps."),
         false => msg!("note-scope-no-steps", "It includes no outside step."),
     };
+    if state.promises_arrival(order, None) {
+        return msg!(
+            "note-scope-arrival",
+            "The price covers setup, machining, transport between plants and delivery. {material} {steps} The promised date is when the parts arrive.",
+            material,
+            steps
+        );
+    }
+
     let delivery = match chosen.delivery {
         true => msg!("note-scope-delivery", "It includes the delivery of the parts."),
         false => msg!("note-scope-no-delivery", "It excludes the delivery of the parts."),

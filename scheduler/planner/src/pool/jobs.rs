@@ -78,7 +78,7 @@ impl Pool {
             id: String::new(),
             release: self.tick_from(order.ready_at(arrives).max(arrives)),
             due: self.work_by(order, order.due),
-            deadline: latest.map(|by| self.work_by(order, by)),
+            deadline: latest.map(|by| self.work_by(order, state.ready_by(order, None, by))),
             tardiness_weight: state.policy().tardiness_fen_per_minute,
             rejection_cost: None,
             budget: [order.budget_fen, terms.price_max_fen].into_iter().flatten().min(),
@@ -471,7 +471,8 @@ fn latest_end(state: View<'_>, booking: &Booking) -> Option<i64> {
         Some(_) => slack_s.midpoint(state.forecast(&[booking.clone().into()])?.reserve_s()),
         None => slack_s / 4,
     };
-    let by = booking.promise.by - unused_s;
+    let ready_by = state.ready_by(&booking.order, Some(booking.id), booking.promise.by);
+    let by = (booking.promise.by - unused_s).min(ready_by);
     booking.completes_at().map(|end| end.max(by))
 }
 

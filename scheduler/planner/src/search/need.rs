@@ -137,6 +137,11 @@ impl<'a> Need<'a> {
         self.displaced.is_some_and(|displaced| !displaced.awaits_promise)
     }
 
+    /// A lot of the work's booking, if it has one.
+    pub(super) fn booked(&self) -> Option<BookingId> {
+        self.displaced.map(|displaced| displaced.lot.id).or(self.staying)
+    }
+
     /// The index of the first operation to place.
     pub(super) fn first_operation(&self) -> usize {
         self.displaced.map_or(0, |displaced| displaced.from)
@@ -145,7 +150,9 @@ impl<'a> Need<'a> {
     /// The latest planned completion that can be on time. A promise adds the policy's slack, unless a limit caps it.
     pub(crate) fn planned_by(&self, state: View<'_>) -> i64 {
         let is_capped = self.is_rescue() || self.limit().is_some_and(|limit| limit <= self.wanted_by);
-        self.wanted_by - if is_capped { 0 } else { state.policy().promise_slack_s }
+        let ready_by = state.ready_by(self.order, self.booked(), self.wanted_by);
+
+        ready_by - if is_capped { 0 } else { state.policy().promise_slack_s }
     }
 }
 
@@ -202,6 +209,7 @@ impl Context<'_> {
             layout: Layout { lots: lots.iter().map(PlacedLot::seats).collect(), moves, ..Layout::default() },
             claims: Vec::new(),
             premium_fen: 0,
+            delivery_saving_fen: 0,
             promised_by: self.state.promise_for(self.need.order, self.need.terms, &forecast),
             forecast,
             harm_bp,

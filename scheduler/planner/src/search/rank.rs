@@ -94,7 +94,7 @@ impl Need<'_> {
 
         Rank {
             excess_fen: self.excess_fen(way, is_late),
-            missed_s: planned_at.saturating_sub(limit).max(0),
+            missed_s: planned_at.saturating_sub(state.ready_by(self.order, self.booked(), limit)).max(0),
             doubt: cut_at.map_or(0, |by| doubt(state, &way.forecast, by)),
             is_late,
             soon,

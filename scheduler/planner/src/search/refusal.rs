@@ -32,11 +32,12 @@ pub(super) fn explain(context: Context<'_>, ways: &[Way], is_cut_short: bool) ->
 fn too_late(context: Context<'_>, ways: &[Way]) -> Option<Refusal> {
     let (field, latest) = latest(context.need.order, context.need.terms)?;
     let late = ways.iter().filter(|way| context.rank(way).excess_fen == 0 && context.rank(way).missed_s > 0);
+    let planned_at = late.clone().map(|way| way.forecast.planned_at).min()?;
 
     let accepted = msg!(
         "accepted-soonest-promise",
         "at least {soonest}, the soonest completion on the live plan; the soonest promise with its reserve is {promise}",
-        soonest = late.clone().map(|way| way.forecast.planned_at).min()?,
+        soonest = context.state.handed_over_at(context.need.order, context.need.booked(), planned_at),
         promise = late.min_by_key(|way| way.weighed_promise())?.forecast.safe_at
     );
     Some(Refusal::of_field(Reason::LaterThanTerms, field, latest, accepted))
@@ -96,7 +97,9 @@ pub(super) fn nothing_fits(
         let job = solver::Job { deadline, budget, ..job.clone() };
         pool.with_notice(state, &job, |job| solver::place_best(&pool.shop, &pool.lines, job, aim)).pop()
     };
-    let completion = |placement: &solver::Placement| pool.second(placement.completion) + order.final_wait_s();
+    let completion = |placement: &solver::Placement| {
+        state.handed_over_at(order, None, pool.second(placement.completion) + order.final_wait_s())
+    };
     let latest = latest(order, terms);
     let most = most(order, terms);
 

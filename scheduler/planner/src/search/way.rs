@@ -31,6 +31,8 @@ pub struct Way {
     pub claims: Vec<Claim>,
     /// The premium for that.
     pub premium_fen: i64,
+    /// By how much a shared delivery has lowered its price. Only a trial booking knows that.
+    pub delivery_saving_fen: i64,
     /// Its forecast.
     pub forecast: Forecast,
     /// What would be promised.
@@ -63,6 +65,7 @@ impl Way {
             layout,
             claims,
             premium_fen: state.agreed_overtime_fen(whole.first.id),
+            delivery_saving_fen: whole.lots.iter().map(|lot| state.delivery_saving_fen(lot)).sum(),
             forecast: state.forecast(whole.lots)?,
             promised_by: whole.promise().by,
             harm_bp: 0,

@@ -150,7 +150,10 @@ pub(super) fn option(state: &State, now: i64, order: &Order, way: &Way) -> v1::O
         let lot = order.lot_of(c.sub_lots.get(index).copied().unwrap_or(order.quantity));
         state.supplies_on(&lot, seats.iter().map(|(machine, _)| machine))
     });
-    let supplies = order.supplies().any().then(|| wire::supply_amounts(lots));
+    let supplies = order.supplies().any().then(|| {
+        let listed = wire::supply_amounts(lots);
+        v1::SupplyAmounts { delivery_fen: (listed.delivery_fen - way.delivery_saving_fen).max(0), ..listed }
+    });
     let one_off_fen =
         order.booked_answer().filter(|_| state.prices_by_lines()).map_or(0, |it| it.one_off_fen);
     let mut stations = c.seats.iter().filter_map(|(machine, _)| state.stations().get(machine));
@@ -194,7 +197,7 @@ pub(super) fn option(state: &State, now: i64, order: &Order, way: &Way) -> v1::O
             .then(|| state.policy().commercial.terms.wire()),
         flexible_promised_by_s: match state.service_level_bp() {
             Some(_) => order.due.min(order.deadline.unwrap_or(LATEST)).max(*promised_by_s),
-            None => state.promise_by(order, &Terms::default(), c.completes_at),
+            None => state.promise_for(order, &Terms::default(), forecast),
         },
         likely_by_s: state.service_level_bp().map_or(0, |_| forecast.likely_at.min(*promised_by_s)),
         confidence_bp: forecast.confidence_bp(*promised_by_s),

@@ -253,7 +253,9 @@ pub fn whole(state: &State, whole: Whole<'_>) -> v1::Booking {
 pub fn whole_by(state: &State, all: Whole<'_>, now: i64) -> v1::Booking {
     let stage = state.order_stage(all.first.id).map_or(0, |stage| stage.wire());
     let at_risk = all.lots.iter().any(|lot| lot.is_in_doubt(now));
-    let late_s = all.lots.iter().map(|lot| late_s(lot, now)).max().unwrap_or(0);
+    let each_late_s =
+        all.lots.iter().map(|lot| state.arrival_late_s(lot, now).unwrap_or_else(|| late_s(lot, now)));
+    let late_s = each_late_s.max().unwrap_or(0);
     let steps = all.lots.iter().flat_map(|lot| (0..lot.steps.len()).map(move |k| (lot, k)));
     let assignments = steps.filter_map(|(lot, k)| lot_assignment(state, lot, k)).collect();
     // A preview's lots have no lines yet.

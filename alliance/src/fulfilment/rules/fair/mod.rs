@@ -4,7 +4,7 @@
 //! |---|---|
 //! | Pieces are an account | `stock`, `shipments`, `progress`, `rejoining`, `journal` |
 //! | One party's word cannot take another's money | `disagreements`, `losses`, `party_claims`, `damages` |
-//! | Waiting has an owner | `waiting`, `backdating` |
+//! | Waiting has an owner | `waiting`, `arrivals`, `backdating` |
 //! | Nobody gains by backing out | `pay` |
 //! | Every state has a way out | `stopping`, `splitting`, `claims`, `steps` |
 //! | A remake is a debt | `inspection`, `remakes` |
@@ -13,6 +13,7 @@
 //! A step changes only the record. [`follow`] then derives whom each lot waits for, billing posts the charges, and `pay` posts the
 //! differences between what each member should have and what it has. So correcting a count corrects the money.
 
+mod arrivals;
 mod backdating;
 mod claims;
 mod damages;

@@ -87,6 +87,7 @@ impl State {
         }
         let leg = &mut t.transfers[x];
         (leg.sent_at, leg.is_sending_implied) = (self.now, is_implied);
+        self.expect_delivery(leg);
         let leg = leg.clone();
         self.imply_arrivals(t, x);
         let options = self.bookings().get(&leg.lot).and_then(|lot| lot.order.options.as_ref());

@@ -205,13 +205,15 @@ impl State {
                 self.await_arrivals(t, &mut leg);
             }
             leg.pieces = pieces as u32;
-            if leg.to.is_buyer() && leg.ready_at != 0 {
-                let answer_s = self.fulfilment_rules().answer_s;
-                let ready_at = if is_return { leg.ready_at } else { leg.send_by };
-                let by = self.deadline(&leg.from.keeper, leg.from.plant.as_ref(), ready_at, answer_s);
-                leg.send_by = by;
-            }
-            if leg.to.is_buyer() {
+            if leg.cargo == Cargo::Parts && self.promises_arrival(&lot.order, Some(lot.id)) {
+                self.time_delivery(&mut leg, lot);
+            } else if leg.to.is_buyer() {
+                if leg.ready_at != 0 {
+                    let answer_s = self.fulfilment_rules().answer_s;
+                    let ready_at = if is_return { leg.ready_at } else { leg.send_by };
+                    leg.send_by =
+                        self.deadline(&leg.from.keeper, leg.from.plant.as_ref(), ready_at, answer_s);
+                }
                 leg.due = 0;
             } else if leg.from.is_buyer() && leg.ready_at != 0 {
                 // Material for a remake or a new start has an allowance beyond the plan.

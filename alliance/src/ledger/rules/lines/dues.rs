@@ -60,6 +60,10 @@ impl State {
         let lot = &whole.lots[index];
         let fen = match line.kind {
             LineKind::Machining | LineKind::Trip => return Due::default(),
+            LineKind::Delivery if line.is_left_delivery() => {
+                let charged_fen = (line.most_fen.min(line.pay_fen) - line.waived_fen).max(0);
+                return Due { charged_fen, refunds_fen: Vec::new() };
+            }
             LineKind::Setup => self.unshared_setup_fen(lot, &bill.lots[index], line).unwrap_or(0),
             _ => line.most_fen.min(line.pay_fen),
         };

@@ -1,7 +1,7 @@
 //! Posting the difference between a booking's lines and their entries.
 
 use super::super::items::{gross_fen, item_of};
-use crate::base::id::{BookingId, MemberId};
+use crate::base::id::{BookingId, MachineId, MemberId};
 use crate::ledger::detail::EntryDetail;
 use crate::ledger::*;
 use crate::orders::agreement::{Line, LineKind, LossCredit, Sheet};
@@ -44,23 +44,41 @@ fn label(kind: LineKind) -> &'static str {
     }
 }
 
-fn line_item(first: &Booking, line: &Line) -> Item {
-    let is_extra = matches!(line.kind, LineKind::Overtime | LineKind::OneOff);
+/// The machine that has an operation, if it is this member's.
+fn machine_of(bill: &Bill, lot: BookingId, operation: u32, member: &MemberId) -> Option<MachineId> {
+    let work = bill.lots.get(usize::from(lot.lot()))?.works.get(operation as usize)?;
+    let owner = &work.rates.as_ref()?.owner;
 
-    Item {
-        lot: line.lot.lot().into(),
-        member: line.payee.clone(),
-        note: label(line.kind).to_owned(),
-        ..item_of(
-            if is_extra { Kind::OneOffCost } else { Kind::Machining },
-            first,
-            line.operation as usize,
-            None,
-        )
-    }
+    (owner.member == *member).then(|| owner.machine.clone())
 }
 
 impl State {
+    fn line_item(&self, first: &Booking, bill: &Bill, line: &Line) -> Item {
+        let is_extra = matches!(line.kind, LineKind::Overtime | LineKind::OneOff);
+        let kind = if is_extra { Kind::OneOffCost } else { Kind::Machining };
+
+        Item {
+            lot: line.lot.lot().into(),
+            member: line.payee.clone(),
+            machine: self.line_machine(bill, line),
+            note: label(line.kind).to_owned(),
+            ..item_of(kind, first, line.operation as usize, None)
+        }
+    }
+
+    /// The machine whose income a line is. Firm overtime stays with its machine when the work moves.
+    fn line_machine(&self, bill: &Bill, line: &Line) -> Option<MachineId> {
+        if line.kind == LineKind::Overtime {
+            for call in self.overtime_of(line.lot.whole()) {
+                let member = self.owner_of(&call.machine).map(|owner| owner.member);
+                if (call.lot, call.window.start, &member) == (line.lot, line.subject, &line.payee) {
+                    return Some(call.machine.clone());
+                }
+            }
+        }
+        machine_of(bill, line.lot, line.operation, line.payee.as_ref()?)
+    }
+
     fn put_sheet(&mut self, id: BookingId, sheet: Sheet) {
         if self.sheet(id) != Some(&sheet)
             && let Some(stored) = self.sheet_mut(id)
@@ -70,7 +88,7 @@ impl State {
     }
 
     /// Stores new lines with the entries of the old ones, and reverses those that are gone.
-    pub(super) fn replace_lines(&mut self, whole: Whole<'_>, mut lines: Vec<Line>) {
+    pub(super) fn replace_lines(&mut self, whole: Whole<'_>, bill: &Bill, mut lines: Vec<Line>) {
         let id = whole.first.id;
         let Some(mut sheet) = self.sheet(id).cloned() else { return };
 
@@ -95,7 +113,9 @@ impl State {
         }
 
         for mut gone in std::mem::replace(&mut sheet.lines, lines) {
-            let item = line_item(whole.first, &gone);
+            // The stored bill still has the machine from before a move.
+            let stored = self.ledger.bills.get(&id).map_or(bill, |stored| &**stored);
+            let item = self.line_item(whole.first, stored, &gone);
             self.repost_line(gone.kind, &mut gone.posted, item, None);
         }
         sheet.proposed.retain(|it| self.ask_has_counter(id, it.job));
@@ -114,7 +134,7 @@ impl State {
             let due = if is_due { self.due(whole, bill, line) } else { Default::default() };
 
             if due.charged_fen != gross_fen(line.posted).unwrap_or(0) {
-                let item = line_item(whole.first, line);
+                let item = self.line_item(whole.first, bill, line);
                 self.repost_line(
                     line.kind,
                     &mut line.posted,
@@ -136,7 +156,7 @@ impl State {
         let old = std::mem::take(&mut sheet.credits);
         for (loser, fen) in refunds {
             let posted = old.iter().find(|it| Loser::of(it) == loser).and_then(|it| it.posted);
-            sheet.credits.extend(self.post_refund(whole, loser, posted, fen));
+            sheet.credits.extend(self.post_refund(whole, bill, loser, posted, fen));
         }
         self.put_sheet(whole.first.id, sheet);
     }
@@ -144,6 +164,7 @@ impl State {
     fn post_refund(
         &mut self,
         whole: Whole<'_>,
+        bill: &Bill,
         loser: Loser,
         mut posted: Option<Posted>,
         fen: i64,
@@ -154,6 +175,7 @@ impl State {
         if -fen != gross_fen(posted).unwrap_or(0) {
             let item = Item {
                 member: Some(member.clone()),
+                machine: machine_of(bill, lot, operation, &member),
                 note: self.ask_loss_note(booking, operation),
                 ..item_of(Kind::ScrapCredit, booking, operation as usize, None)
             };
@@ -187,7 +209,9 @@ impl State {
         let Some(sheet) = self.sheet_mut(lot) else { return Vec::new() };
         let mut standing = Vec::new();
 
-        for line in sheet.lines.iter_mut().filter(|line| line.lot == lot && line.kind.is_supply()) {
+        let is_repeated =
+            |line: &&mut Line| line.lot == lot && line.kind.is_supply() && !line.is_left_delivery();
+        for line in sheet.lines.iter_mut().filter(is_repeated) {
             standing.extend(line.posted.take());
             line.waived_fen = 0;
             line.entries.clear();

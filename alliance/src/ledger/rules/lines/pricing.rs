@@ -136,7 +136,7 @@ impl State {
 
     /// Each has as its maximum what was promised for it.
     fn supply_lines(&self, lot: &Booking, bill: &LotBill) -> Vec<Line> {
-        let mut lines = Vec::new();
+        let mut lines = self.left_delivery_lines(lot);
 
         for supply in SUPPLIES.iter().filter(|_| lot.order.supplies().any()) {
             let mut promised_fen = (supply.fen)(&self.promised_supplies(lot));

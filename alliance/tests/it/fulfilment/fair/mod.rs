@@ -1,6 +1,7 @@
 //! The rules for fair outcomes.
 
 mod claims;
+mod deliveries;
 mod fixed_prices;
 mod frozen;
 mod lines;
@@ -15,6 +16,7 @@ mod stopping;
 mod supplies;
 
 use super::shop::*;
+use millpool_alliance::ledger::{Body, LedgerEntry};
 use millpool_alliance::registry::{Machine, MachineClass};
 
 const TERMS: CommercialTerms = CommercialTerms {
@@ -81,6 +83,20 @@ impl Shop {
         let (t, all) = (self.t(), self.legs());
         let open = t.transfers.iter().zip(all).filter(|(leg, _)| leg.sent_at == 0 && leg.ready_at != 0);
         open.map(|(_, shown)| shown.to_lowercase()).collect()
+    }
+
+    fn entries(&self) -> Vec<Arc<LedgerEntry>> {
+        let records = self.alliance.state.ledger().tail().values();
+        records
+            .filter_map(|it| if let Body::Entry(entry) = &it.body { Some(entry.clone()) } else { None })
+            .collect()
+    }
+
+    /// What a member has earned with the machine of its name.
+    fn machine_income_fen(&self, name: &str) -> i64 {
+        let entries = self.entries();
+        let named = entries.iter().filter(|entry| entry.item.machine == Some(machine_id(name)));
+        named.filter_map(|entry| entry.posting(&account(name))).map(|posting| -posting.amount_fen).sum()
     }
 
     fn lot(&self) -> u32 {

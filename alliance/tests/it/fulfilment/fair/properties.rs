@@ -7,15 +7,15 @@ use super::*;
 use millpool_alliance::ledger::{Body, Kind};
 use std::collections::BTreeSet;
 
-struct Dice(u64);
+pub(super) struct Dice(pub(super) u64);
 
 impl Dice {
-    fn below(&mut self, bound: usize) -> usize {
+    pub(super) fn below(&mut self, bound: usize) -> usize {
         self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         (self.0 >> 33) as usize % bound
     }
 
-    fn pick<T: Copy>(&mut self, items: &[T]) -> T {
+    pub(super) fn pick<T: Copy>(&mut self, items: &[T]) -> T {
         items[self.below(items.len())]
     }
 }
@@ -217,7 +217,7 @@ fn priced_story(seed: u64) -> (Story, Trick) {
     (story, if needs_buyers_material { Trick::FalseRejection } else { trick })
 }
 
-fn for_all_seeds(check: fn(u64) -> Verdict) {
+pub(super) fn for_all_seeds(check: fn(u64) -> Verdict) {
     let faults: Vec<_> = (0..cases()).filter_map(|seed| caught(seed, check).err()).collect();
     assert!(faults.is_empty(), "{}", faults.join("\n"));
 }

@@ -39,7 +39,7 @@ impl Stake {
         let open = lot.order.route.iter().zip(&lot.steps).filter(|(_, step)| !step.is_finished());
 
         Stake {
-            due: lot.work_due(),
+            due: state.ready_by(&lot.order, Some(lot.id), lot.promise.by) - lot.order.final_wait_s(),
             weight_fen: PROMISE_FEN,
             reserve_s: reserve_s(open.map(|(operation, _)| work_s(operation))),
             wanted: lot.order.due - lot.order.final_wait_s(),

@@ -2,6 +2,7 @@
 
 mod changes;
 mod combinations;
+mod deliveries;
 mod properties;
 
 use super::overtime::{configure, evenings, pool, repair_all, time};

@@ -4,8 +4,8 @@ use super::dossier::DossierView;
 use crate::api::shop_floor::{assigned_steps, order_for_plant};
 use crate::wire::{Mapped, booking as wire, narrow};
 use millpool_alliance::fulfilment::{
-    HeldReport, Job, JobStage, Party, Processor, Rejection, Stop, Subject, TimelineEvent, Todo, TodoKind,
-    Transfer, Traveller,
+    Cargo, HeldReport, Job, JobStage, Party, Processor, Rejection, Stop, Subject, TimelineEvent, Todo,
+    TodoKind, Transfer, Traveller,
 };
 use millpool_alliance::ledger::Account;
 use millpool_alliance::lots::Whole;
@@ -15,6 +15,9 @@ use millpool_alliance::{Booking, BookingId, Caller, State, Step, price};
 use millpool_locales::{Locale, Translator};
 use millpool_messages::Message;
 use millpool_proto::v1;
+
+/// Most lines of a purchase in one response.
+const DELIVERY_LINES_MAX: usize = 1000;
 
 /// A booking; None if the caller has no part in it.
 pub(super) fn fulfilment(state: &State, caller: &Caller, id: BookingId) -> Option<v1::Fulfilment> {
@@ -54,6 +57,20 @@ pub(super) fn fulfilment(state: &State, caller: &Caller, id: BookingId) -> Optio
         allows_fixed_price: has_lines,
         ..shown
     })
+}
+
+/// The finished parts of a booking's purchase. A plant sees only the orders whose buyer it knows.
+pub(super) fn purchase(state: &State, caller: &Caller, id: BookingId) -> Vec<v1::DeliveryLine> {
+    let known = |id| View::of(state, caller, id).filter(|view| view.party.knows_buyer(view.t));
+    let Some(own) = known(id) else { return Vec::new() };
+
+    let first = own.first;
+    let reference = Some(first.order.reference.trim()).filter(|reference| !reference.is_empty());
+    let orders = reference.into_iter().flat_map(|reference| state.bookings_by_reference(reference));
+    let others =
+        orders.filter(|it| it.buyer == first.buyer && it.id != first.id).filter_map(|it| known(it.id));
+
+    [own].into_iter().chain(others).flat_map(|view| view.delivery_lines()).take(DELIVERY_LINES_MAX).collect()
 }
 
 /// The caller's jobs of a lot without a traveller, from its plan.
@@ -150,6 +167,7 @@ fn plant_job(state: &State, lot: &Booking, job: &Job, knows_buyer: bool, sees_pa
         net_pay_fen: lot.net_pay_fen(pay_fen),
         offer_at_s: job.offer_at,
         free_decline_until_s: job.review_by,
+        was_offered: job.was_offered,
         counter: job
             .counter
             .as_ref()
@@ -169,6 +187,7 @@ fn plant_job(state: &State, lot: &Booking, job: &Job, knows_buyer: bool, sees_pa
         promised_by_s: lot.promise.by,
         pieces_late: state.traveller(job.lot).map_or(0, |t| state.pieces_late(t, job)),
         pieces_held: state.pieces_held(job),
+        review_note: crate::api::indication::review_note(state, lot, job),
         ..Default::default()
     }
 }
@@ -381,6 +400,36 @@ impl<'a> View<'a> {
         }
     }
 
+    fn delivery_lines(&self) -> Vec<v1::DeliveryLine> {
+        let line = |leg: &Transfer| {
+            let lot = self.lot_or_first(leg.lot);
+            v1::DeliveryLine {
+                transfer: Some(self.transfer(leg)),
+                lot: self.lot(leg.lot),
+                part: part(lot).to_owned(),
+                part_revision: lot
+                    .order
+                    .details
+                    .as_ref()
+                    .map(|it| it.part_revision.clone())
+                    .unwrap_or_default(),
+                material: lot.order.material.clone(),
+                is_ready: leg.ready_at != 0,
+                delivery_booking_id: self
+                    .state
+                    .delivery_payer(lot)
+                    .map(|id| id.to_string())
+                    .unwrap_or_default(),
+            }
+        };
+        self.t
+            .transfers
+            .iter()
+            .filter(|leg| leg.cargo == Cargo::Parts && self.sees(leg.id))
+            .map(line)
+            .collect()
+    }
+
     fn lot(&self, id: BookingId) -> Option<v1::LotStatus> {
         let (lot, tracked) = (
             self.state.bookings().get(&id)?,
@@ -442,11 +491,14 @@ impl<'a> View<'a> {
     }
 
     fn event(&self, event: &TimelineEvent) -> v1::TimelineEvent {
+        let dossier = self.state.dossier(self.t.booking);
+        let taken = dossier.and_then(|it| it.steps.iter().find(|step| step.event == event.number));
+
         v1::TimelineEvent {
             number: event.number,
             at_s: event.at,
             subject_id: event.subject,
-            action: event.action.wire(),
+            action: taken.map_or(event.action.wire(), |step| step.action.wire()),
             author: event.author.wire(),
             author_name: event
                 .author

@@ -1,0 +1,73 @@
+//! The time to send, and the lateness, of parts whose promise is for their arrival.
+
+use super::*;
+use crate::base::window::floor_tick;
+
+impl State {
+    fn parts_legs(&self, lot: BookingId) -> impl Iterator<Item = &Transfer> {
+        self.traveller(lot)
+            .into_iter()
+            .flat_map(move |t| t.route(lot))
+            .filter(|leg| leg.cargo == Cargo::Parts)
+    }
+
+    pub(crate) fn has_left_for_buyer(&self, lot: BookingId) -> bool {
+        self.parts_legs(lot).any(|leg| leg.sent_at != 0)
+    }
+
+    /// Times the leg to the buyer from the promise. Parts that are ready too late for it get the allowance of any other trip.
+    pub(super) fn time_delivery(&self, leg: &mut Transfer, lot: &Booking) {
+        let Some(ready_at) = lot.completes_at() else { return };
+        let plant = leg.from.plant.as_ref();
+        let trip_s = self.fulfilment_rules().material_transit_s;
+        let due = self.arrival_due(lot);
+
+        let mut latest = self.ready_by(&lot.order, Some(lot.id), due);
+        if self.working_after(plant, latest, 1) != latest + 1 {
+            // The plant is closed then.
+            latest = self.working_before(plant, latest, 1) + 1;
+        }
+
+        leg.send_by = if ready_at <= latest { latest } else { self.working_after(plant, ready_at, trip_s) };
+        leg.due = due.max(self.handed_over_at(&lot.order, Some(lot.id), ready_at));
+    }
+
+    /// Parts that have left are due one trip later, whatever their promise.
+    pub(super) fn expect_delivery(&self, leg: &mut Transfer) {
+        if let Some(lot) = self.bookings().get(&leg.lot).filter(|_| leg.cargo == Cargo::Parts)
+            && self.promises_arrival(&lot.order, Some(lot.id))
+        {
+            leg.due = self.handed_over_at(&lot.order, Some(lot.id), leg.sent_at);
+        }
+    }
+
+    /// When the last parts of a completed lot arrived, or the present while some have not left. Without a signature, a trip
+    /// takes its usual time.
+    pub(super) fn arrived_at(&self, lot: &Booking) -> Option<i64> {
+        let arrival = |leg: &Transfer| {
+            if leg.sent_at == 0 {
+                return self.now;
+            }
+            let expected = self.handed_over_at(&lot.order, Some(lot.id), leg.sent_at);
+            // Settling a count dates the receipt again, but the parts were there when the buyer counted them.
+            let counted = self.record_of(lot.id).disagreement(leg.id).filter(|it| it.objector_pieces > 0);
+            let signed = [leg.received_at, counted.map_or(0, |it| it.opened_at)];
+
+            signed.into_iter().filter(|at| *at != 0).fold(expected, i64::min)
+        };
+        self.parts_legs(lot.id).map(arrival).max().or(lot.completes_at())
+    }
+
+    /// By how much parts that have not left miss their promised arrival, by the plan or the clock. None for other promises.
+    #[doc(hidden)]
+    pub fn arrival_late_s(&self, lot: &Booking, now: i64) -> Option<i64> {
+        if !self.promises_arrival(&lot.order, Some(lot.id)) {
+            return None;
+        }
+
+        let is_awaited = lot.is_open() || self.parts_legs(lot.id).any(|leg| leg.sent_at == 0);
+        let ready_at = lot.completes_at().unwrap_or(0).max(floor_tick(now));
+        let late_s = self.handed_over_at(&lot.order, Some(lot.id), ready_at) - self.arrival_due(lot);
+        Some(if is_awaited { late_s.max(0) } else { 0 })
+    }
+}

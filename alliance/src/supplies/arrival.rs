@@ -1,0 +1,43 @@
+//! With delivery in the price, a promise is for the arrival of the parts. Since format 19.
+//!
+//! The trip takes the working time that the policy allows between a buyer and a plant.
+
+use crate::base::id::BookingId;
+use crate::base::window::LATEST;
+use crate::orders::booking::Booking;
+use crate::orders::order::Order;
+use crate::state::State;
+
+#[doc(hidden)]
+impl State {
+    /// Whether an order's promise is for its arrival. `lot` is one of its lots, once it is placed.
+    pub fn promises_arrival(&self, order: &Order, lot: Option<BookingId>) -> bool {
+        order.supplies().delivery
+            && match lot.filter(|id| self.ask_is_fair(*id)) {
+                Some(id) => self.has_lines(id),
+                None => self.prices_by_lines(),
+            }
+    }
+
+    /// The time that counts against an order's promise if its parts are ready at `ready_at`.
+    pub fn handed_over_at(&self, order: &Order, lot: Option<BookingId>, ready_at: i64) -> i64 {
+        if ready_at >= LATEST || !self.promises_arrival(order, lot) {
+            return ready_at;
+        }
+        self.working_after(None, ready_at, self.fulfilment_rules().material_transit_s)
+    }
+
+    /// The reverse: when its parts must be ready for a promise of `by`.
+    pub fn ready_by(&self, order: &Order, lot: Option<BookingId>, by: i64) -> i64 {
+        if !(0..LATEST).contains(&by) || !self.promises_arrival(order, lot) {
+            return by;
+        }
+        self.working_before(None, by, self.fulfilment_rules().material_transit_s)
+    }
+
+    /// When a lot must arrive: by its promise, or later on that day with the delivery that it shares.
+    pub(crate) fn arrival_due(&self, lot: &Booking) -> i64 {
+        let shared = self.delivery_of(lot).map_or(0, |found| found.delivery.due);
+        if self.is_same_day(shared, lot.promise.by) { shared.max(lot.promise.by) } else { lot.promise.by }
+    }
+}

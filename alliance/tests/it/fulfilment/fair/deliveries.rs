@@ -1,0 +1,302 @@
+//! Shared deliveries, and promises of arrival. A delivery costs 2.00 by mass and at least 30.00, and takes four working hours.
+
+use super::properties::{Dice, for_all_seeds};
+use super::supplies::{finished_part, price, with_lists};
+use super::*;
+use millpool_alliance::agreement::LineKind;
+use millpool_alliance::details::Details;
+use millpool_alliance::supplies::Supplies;
+use std::collections::BTreeSet;
+
+/// At 17:00.
+const THURSDAY: i64 = MONDAY + 3 * DAY + 9 * HOUR;
+
+fn first() -> BookingId {
+    BookingId::numbered(1)
+}
+
+fn second() -> BookingId {
+    BookingId::numbered(2)
+}
+
+/// The shaft with delivery, which costs 90.00 to make at `a`.
+fn line() -> Order {
+    let order = Order { reference: "PO-1".into(), due: THURSDAY, ..finished_part(shaft(1)) };
+    order.with_supplies(Supplies { delivery: true, ..Supplies::default() })
+}
+
+fn to_other_address() -> Order {
+    Order {
+        details: Some(Details { delivery_address: "Gate 2".into(), ..Default::default() }.into()),
+        ..line()
+    }
+}
+
+fn tuesday(hour: i64) -> i64 {
+    MONDAY + DAY + (hour - 8) * HOUR
+}
+
+fn empty() -> Shop {
+    with_lists(fair(CommercialTerms { cancellation_fee_bp: 0, ..TERMS }))
+}
+
+/// A line at `a` on Tuesday at 09:00, and a `second` at 11:00.
+fn purchase(second: Order) -> Shop {
+    let mut shop = empty();
+    shop.book(line(), &[("a", tuesday(9))]);
+    shop.book(second, &[("a", tuesday(11))]);
+    shop
+}
+
+impl Shop {
+    fn on(&mut self, id: BookingId) -> &mut Shop {
+        self.id = id;
+        self
+    }
+
+    fn parts_leg(&self) -> Transfer {
+        self.t().transfers.iter().rfind(|leg| leg.cargo == Cargo::Parts).unwrap().clone()
+    }
+
+    fn send_parts(&mut self) {
+        let leg = self.parts_leg();
+        self.count(leg.from.keeper.id(), Action::Send, leg.id, 0).unwrap();
+    }
+
+    fn deliver(&mut self) {
+        self.make(0);
+        self.send_parts();
+    }
+}
+
+#[test]
+fn a_purchase_pays_one_minimum_at_a_plant() {
+    let mut shop = purchase(line());
+    assert_eq!(shop.lines(), [(LineKind::Machining, 9000), (LineKind::Delivery, 200)]);
+    assert_eq!(shop.job("a").pay_fen, 9200);
+
+    shop.on(first()).deliver();
+    shop.on(second()).deliver();
+    assert_eq!(shop.fen(["bo", "a"]), [21_200; 2]);
+}
+
+#[test]
+fn another_trip_pays_its_own_minimum() {
+    let next_day = Order { due: THURSDAY + DAY, ..line() };
+    for order in [to_other_address(), next_day, Order { reference: "PO-2".into(), ..line() }] {
+        assert_eq!(price(&purchase(order)), 12_000);
+    }
+
+    let mut shop = empty();
+    for hour in [9, 11] {
+        shop.book(Order { reference: " ".into(), ..line() }, &[("a", tuesday(hour))]);
+    }
+    assert_eq!(price(&shop), 12_000, "without a reference");
+
+    let mut shop = purchase(line());
+    let change =
+        Change::Book { buyer: who("li").id, order: line().into(), terms: Terms::default(), hold_s: 0 };
+    shop.run("li", Command::Arrange { change, layout: one_lot(20, &[("a", tuesday(13))]) }).unwrap();
+    assert_eq!(price(shop.on(BookingId::numbered(3))), 12_000, "for another buyer");
+
+    shop.on(first()).deliver();
+    shop.book(line(), &[("a", tuesday(16))]);
+    assert_eq!(price(&shop), 12_000, "after the delivery has left");
+
+    shop.list("a", 1000, |list| list.delivery.as_mut().unwrap().minimum_fen = 5000).unwrap();
+    shop.book(line(), &[("a", tuesday(18))]);
+    assert_eq!(price(&shop), 14_000, "with a higher minimum");
+}
+
+#[test]
+fn a_cancelled_payer_pays_for_the_trip_as_long_as_it_is_needed() {
+    let mut shop = purchase(line());
+    shop.on(first()).cancel_as_previewed().unwrap();
+    assert_eq!(shop.fen(["bo", "a"]), [2800; 2]);
+    shop.on(second()).cancel("bo").unwrap();
+    assert_eq!(shop.fen(["bo", "a"]), [0; 2]);
+
+    let mut shop = purchase(line());
+    shop.on(first()).cancel("bo").unwrap();
+    shop.on(second()).deliver();
+    assert_eq!(shop.fen(["bo", "a"]), [12_000; 2]);
+}
+
+#[test]
+fn a_move_costs_the_buyer_nothing_and_pays_each_trip() {
+    // The work costs 120.00 at `c`, and 90.00 at `a`.
+    for (moved, pay) in [
+        (&[first()][..], [15_000, 12_000]),
+        (&[second()], [15_000, 12_000]),
+        (&[first(), second()], [0, 21_200]),
+    ] {
+        let mut shop = empty();
+        shop.book(line(), &[("c", tuesday(9))]);
+        shop.book(line(), &[("c", tuesday(11))]);
+
+        for id in moved {
+            let (_, start, _) = shop.alliance.place(id, 0).unwrap();
+            shop.on(*id).on_job("c", Action::DeclineJob, "c").unwrap();
+            shop.replan(PlanKind::Repair, "a", start).unwrap();
+        }
+        shop.on(first()).deliver();
+        shop.on(second()).deliver();
+
+        assert_eq!(shop.fen(["c", "a"]), pay, "{moved:?}");
+        assert!(shop.fen(["bo"])[0] <= 27_200, "{moved:?}");
+    }
+}
+
+#[test]
+fn optimisation_keeps_a_delivery_together() {
+    let later = Order { due: THURSDAY + 14 * DAY, ..line() };
+    let start = tuesday(9) + 7 * DAY;
+    let mut shop = empty();
+    shop.book(later.clone(), &[("c", start)]);
+    assert_eq!(shop.alliance.state.committed_plant(first(), 0), None);
+
+    shop.book(later, &[("c", start + 2 * HOUR)]);
+    assert_eq!(shop.alliance.state.committed_plant(first(), 0), Some(&PlantId::trusted("c")));
+}
+
+#[test]
+fn an_amendment_pays_for_the_trip_that_it_adds() {
+    let mut shop = purchase(line());
+    shop.amend(Order { quantity: 10, ..line() }, one_lot(10, &[("a", tuesday(11))])).unwrap();
+    assert_eq!(price(&shop), 4600);
+
+    let mut shop = purchase(line());
+    shop.on(first()).amend(Order { quantity: 10, ..line() }, one_lot(10, &[("a", tuesday(9))])).unwrap();
+    assert_eq!(price(&shop), 7500);
+
+    let mut shop = purchase(line());
+    shop.on(first()).amend(to_other_address(), Layout::default()).unwrap();
+    assert_eq!(price(&shop), 14_800);
+    shop.on(second()).amend(to_other_address(), Layout::default()).unwrap();
+    shop.on(first()).deliver();
+    shop.on(second()).deliver();
+    assert_eq!(shop.fen(["bo", "a"]), [21_200; 2]);
+}
+
+#[test]
+fn the_time_to_send_follows_from_the_promised_arrival() {
+    let mut shop = purchase(Order { due: THURSDAY - 2 * HOUR, ..line() });
+    for id in [first(), second()] {
+        let leg = shop.on(id).parts_leg();
+        assert_eq!([leg.send_by, leg.due], [THURSDAY - 4 * HOUR, THURSDAY]);
+    }
+
+    let sunday = THURSDAY + 3 * DAY;
+    shop.book(Order { due: sunday, ..line() }, &[("a", tuesday(13))]);
+    assert_eq!(shop.parts_leg().send_by, tuesday(14) + 3 * DAY);
+
+    // It is ready at 20:00, after working hours.
+    shop.book(Order { due: MONDAY + HOUR, ..line() }, &[("c", tuesday(19))]);
+    assert_eq!(shop.alliance.booking(&shop.id).promise.by, tuesday(12) + DAY);
+    assert_eq!(shop.parts_leg().send_by, tuesday(8) + DAY);
+
+    shop.on(first()).deliver();
+    assert_eq!(shop.parts_leg().due, tuesday(14));
+}
+
+#[test]
+fn parts_that_are_made_on_time_are_late_if_they_arrive_late() {
+    for (early_s, is_signed_at_once, credit_fen) in
+        [(4 * HOUR, false, 0), (HOUR, false, 180), (HOUR, true, 0)]
+    {
+        let mut shop = empty();
+        shop.book(line(), &[("a", tuesday(9))]);
+        shop.make(0);
+        shop.until(THURSDAY - early_s);
+        let late_s = shop.alliance.state.arrival_late_s(shop.alliance.booking(&first()), shop.alliance.now);
+        assert_eq!(late_s, Some(if early_s == HOUR { 17 * HOUR } else { 0 }));
+
+        shop.send_parts();
+        shop.wait(if is_signed_at_once { 0 } else { 2 * DAY });
+        shop.count("bo", Action::Receive, shop.parts_leg().id, 0).unwrap();
+        assert_eq!(shop.fen(["bo", "a"]), [12_000 - credit_fen; 2], "{early_s} {is_signed_at_once}");
+    }
+}
+
+#[test]
+fn workpieces_leave_in_working_hours_and_not_before_they_have_come() {
+    let mut shop = empty();
+    let mill = Machine { changeover_default_s: 0, ..machine("days", "a", MachineClass::Mill) };
+    shop.alliance.lend(mill, &[(MONDAY, MONDAY + 9 * HOUR)]);
+    shop.book(shaft(2), &[("days", MONDAY + 6 * HOUR), ("c", tuesday(8))]);
+    let leg = shop.t().transfers.iter().find(|leg| leg.cargo == Cargo::Workpieces).unwrap().clone();
+    assert_eq!(leg.send_by, tuesday(18) - DAY);
+
+    let mut shop = booked(sent_by_buyer, &["c"]);
+    shop.answer("bo", TodoKind::Send, Action::Send);
+    shop.on_job("c", Action::DeclineJob, "c").unwrap();
+    shop.replan(PlanKind::Repair, "a", MONDAY + 4 * HOUR).unwrap();
+    let t = shop.t();
+    let onward = t.transfers.iter().find(|leg| leg.cargo == Cargo::Material && leg.sent_at == 0).unwrap();
+    assert_eq!([t.transfers[0].due, onward.send_by], [MONDAY + 4 * HOUR; 2]);
+}
+
+fn random_line(dice: &mut Dice) -> Order {
+    let order = if dice.below(6) == 0 { to_other_address() } else { line() };
+    let order = Order { due: THURSDAY + dice.pick(&[0, 0, -HOUR, DAY]), ..order };
+
+    if dice.below(8) == 0 { order.with_supplies(Supplies::default()) } else { order }
+}
+
+/// Changes a booking at random. Returns whether it has only been cancelled, or left alone.
+fn disturb(shop: &mut Shop, dice: &mut Dice) -> bool {
+    let Some((plant, start, _)) = shop.alliance.place(&shop.id, 0) else { return true };
+    let supplies = shop.alliance.booking(&shop.id).order.supplies();
+
+    match dice.below(4) {
+        0 => shop.amend(random_line(dice).with_supplies(supplies), Layout::default()).unwrap(),
+        1 => shop.amend(random_line(dice), one_lot(20, &[(&plant, start)])).unwrap(),
+        2 if plant == "c" && shop.on_job("c", Action::DeclineJob, "c").is_ok() => {
+            shop.replan(PlanKind::Repair, "a", start).unwrap();
+        }
+        _ => {
+            shop.cancel("bo").unwrap();
+            return true;
+        }
+    }
+    false
+}
+
+/// The auditor checks each maximum price after every entry.
+#[test]
+fn every_trip_of_a_purchase_earns_its_minimum() {
+    for_all_seeds(|seed| {
+        let mut dice = Dice(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15));
+        let mut shop = empty();
+        let mut is_as_booked = true;
+        for count in 1..=6 {
+            shop.book(random_line(&mut dice), &[(dice.pick(&["a", "c"]), tuesday(8 + count as i64))]);
+            if dice.below(2) == 0 {
+                shop.id = BookingId::numbered(1 + dice.below(count) as u64);
+                is_as_booked &= disturb(&mut shop, &mut dice);
+            }
+        }
+
+        let mut trips = BTreeSet::new();
+        let mut made = Vec::new();
+        for id in (1..=6).map(BookingId::numbered) {
+            let Some((plant, ..)) = shop.alliance.place(&id, 0) else { continue };
+            let lot = shop.alliance.booking(&id);
+            if lot.order.supplies().delivery {
+                trips.insert((plant.clone(), lot.order.details.is_some(), lot.promise.by > THURSDAY));
+            }
+            made.push(plant);
+            shop.on(id).deliver();
+        }
+
+        for (plant, work_fen) in [("a", 9000), ("c", 12_000)] {
+            let orders = made.iter().filter(|it| *it == plant).count() as i64;
+            let least_fen = 3000 * trips.iter().filter(|trip| trip.0 == plant).count() as i64;
+            let fen = shop.fen([plant])[0] - orders * work_fen;
+            if fen < least_fen || is_as_booked && fen > least_fen + 200 * orders {
+                return Err(format!("seed {seed}: {plant} earns {fen} for {trips:?}"));
+            }
+        }
+        Ok(())
+    });
+}

@@ -1,0 +1,85 @@
+//! Orders with delivery, which costs 5.00 a piece and at least 60.00.
+
+use super::*;
+use crate::list::tests::{commit, preview, promises};
+use millpool_alliance::fulfilment::{Act, Action, Company, Fulfil, ReviewRule, Site};
+use millpool_alliance::ledger::Account;
+use millpool_alliance::{MemberId, Reason};
+
+fn delivering() -> Alliance {
+    let mut alliance = mills(&["m"]);
+    list_supplies(&mut alliance, "ya-1");
+
+    // Working hours are in China's time. These are 8 to 16 on the tests' clock.
+    let rules = Rules { workday_start_s: 16 * 3600, workday_end_s: 24 * 3600, ..Rules::recommended() };
+    configure(&mut alliance, |policy, _| policy.fulfilment = Some(rules.into()));
+    alliance
+}
+
+fn line(quantity: i64, due: i64) -> Order {
+    Order { reference: "PO-1".into(), ..supplied(pieces(quantity, due), false, true) }
+}
+
+#[test]
+fn a_list_keeps_its_shared_delivery_in_any_sequence_and_at_other_times() {
+    for (is_reversed, is_displaced) in [(false, false), (true, false), (false, true), (true, true)] {
+        let mut alliance = delivering();
+        let mut plan = preview(&alliance, &[18, 18, 18, 25].map(|day| line(2, time(day, 17))));
+        let saved_fen: i64 = plan.planned.iter().map(|it| it.way.delivery_saving_fen).sum();
+        assert_eq!(saved_fen, 10_000);
+
+        if is_reversed {
+            plan.planned.reverse();
+        }
+        if is_displaced {
+            fill(&mut alliance, 3);
+        }
+        assert_eq!(commit(&mut alliance, &plan), promises(&plan), "{is_reversed} {is_displaced}");
+    }
+}
+
+#[test]
+fn a_row_is_not_booked_above_its_preview_if_the_payer_is_left_out() {
+    let mut alliance = delivering();
+    let mut plan = preview(&alliance, &[18, 18].map(|day| line(2, time(day, 17))));
+    plan.planned.retain(|it| it.way.delivery_saving_fen > 0);
+
+    assert_eq!(plan.planned.len(), 1);
+    assert!(commit(&mut alliance, &plan).is_empty());
+}
+
+#[test]
+fn a_deadline_leaves_time_for_the_trip() {
+    let mut alliance = delivering();
+    let refusal = best_with(&alliance, &strict(line(7, time(0, 17))), Means::PLAIN).unwrap_err();
+    assert_eq!(refusal.reason, Reason::LaterThanTerms);
+
+    let overdue = line(7, time(0, 17));
+    let quoted = Deal::of(&best(&alliance, &overdue));
+    assert!(quoted.by >= time(1, 9));
+    let id = place(&mut alliance, &overdue, Objective::Cheapest);
+    assert_eq!(deal(&alliance, id), quoted);
+}
+
+#[test]
+fn accepting_a_job_with_material_frees_its_review_time_and_its_overtime() {
+    let mut alliance = delivering();
+    offer_evenings(&mut alliance, "m");
+    let mut company = Company::new(Account::Member(MemberId::trusted("ya")));
+    let plant = Some(PlantId::trusted("ya-1"));
+    company.sites.push(Site { plant, review: Some(ReviewRule::All), ..Site::default() });
+    alliance.ok(operator(), Command::Fulfil(Fulfil::PutCompany(company).into()));
+
+    alliance.tick(time(0, 19));
+    let id = place(&mut alliance, &strict(supplied(pieces(6, time(1, 22)), true, false)), Objective::Fastest);
+    assert_eq!(alliance.place(&id, 0).unwrap().1, time(1, 12));
+    assert_eq!(alliance.state.overtime_of(id).len(), 1);
+
+    let accept = Act::new(id, Action::AcceptJob, alliance.state.traveller(id).unwrap().jobs[0].id);
+    alliance.ok(operator(), Command::Fulfil(Fulfil::Act(accept, Default::default()).into()));
+    let command = crate::repair::follow(&alliance.state, &[machine_id("m")].into()).unwrap();
+    alliance.ok(operator(), command);
+
+    assert_eq!(alliance.place(&id, 0).unwrap().1, time(1, 8));
+    assert!(alliance.state.overtime_of(id).is_empty());
+}
