@@ -1,8 +1,6 @@
-import { create } from '@bufbuild/protobuf';
-import { Button, Form, Input, Modal } from 'antd';
+import { Form, Modal } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { isTransient, type Problem } from '../api/problem';
-import { DrawingSchema } from '../gen/millpool/v1/booking_pb';
 import { Action, type ActResponse, type Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
 import type { UnreadMessages } from '../gen/millpool/v1/inbox_pb';
 import { DisagreementKind } from '../gen/millpool/v1/outcome_pb';
@@ -10,7 +8,6 @@ import { useT } from '../i18n';
 import { Store, useStore } from '../lib/store';
 import { joined } from '../lib/text';
 import type { DraftDrawing } from '../orders/form/draft';
-import { FileFields } from '../orders/form/DrawingFields';
 import { useUploads } from '../orders/form/uploads';
 import { usePermissions } from '../orders/permissions';
 import { FormDialog } from '../ui/FormDialog';
@@ -21,14 +18,13 @@ import { ActFields } from './ActFields';
 import { ActOutcome, PROMISING, useActPreview } from './ActOutcome';
 import { fulfilmentService, useFulfilment } from './api';
 import { Events } from './Events';
+import { FILES_MAX, filesOf, PhotoFields, TextField } from './EvidenceFields';
 import { fairChanges } from './fairSteps';
 import { initialValues, previewOf, requestOf, type Values } from './request';
-import { disagreementOf, type Step, stepOf, type Subject, targetOf } from './steps';
+import { disagreementOf, stepOf, type Subject, targetOf } from './steps';
 import { Summary } from './Summary';
 import { lotTitle, operationsName } from './words';
 
-const FILES_MAX = 6;
-const TEXT_MAX = 500;
 const FIELDS: Record<string, keyof Values> = {
   text: 'text',
   pieces: 'pieces',
@@ -55,37 +51,6 @@ interface Props {
   action: Action;
   subject: Subject;
   onClose(): void;
-}
-
-function TextField({ step: { text, reasons }, hasFiles }: { step: Step; hasFiles: boolean }): ReactNode {
-  const [t, form] = [useT(), Form.useFormInstance()];
-  if (!text) return null;
-  const label = {
-    reason: t('Reason', '原因'),
-    message: t('Message', '留言'),
-    note: t('Note (optional)', '备注（选填）'),
-  }[text];
-  const required = text === 'reason' || (text === 'message' && !hasFiles);
-  const rules = [
-    { required, whitespace: required, message: t('Fill this in.', '请填写此项。') },
-    { max: TEXT_MAX, message: t(`Use at most ${TEXT_MAX} characters.`, `最多 ${TEXT_MAX} 个字。`) },
-  ];
-  return (
-    <>
-      <Form.Item name="text" label={label} rules={rules}>
-        <Input.TextArea rows={2} />
-      </Form.Item>
-      {reasons && (
-        <div className="row">
-          {reasons.map((value) => (
-            <Button key={value} onClick={() => form.setFields([{ name: 'text', value, errors: [] }])}>
-              {value}
-            </Button>
-          ))}
-        </div>
-      )}
-    </>
-  );
 }
 
 /** The job's unread messages, which a reply marks as read. */
@@ -120,7 +85,7 @@ function ActForm({ action, subject, loaded, onClose }: Props & { loaded: Fulfilm
   const submit = (request && request.action !== action && stepOf(request.action, t)) || step;
 
   function send(values: Values, requestId: string): Promise<ActResponse> {
-    const files = drawings.map((file) => create(DrawingSchema, { ...file, bytes: BigInt(file.bytes) }));
+    const files = filesOf(drawings);
     const promisedByS = PROMISING.includes(action) ? preview.result?.fulfilment?.promisedByS : 0n;
     return confirmable(requestId, (attempt) =>
       fulfilmentService.act({
@@ -183,17 +148,9 @@ function ActForm({ action, subject, loaded, onClose }: Props & { loaded: Fulfilm
         )}
         <ActFields action={action} subject={subject} fulfilment={fulfilment} />
         {request && <ActOutcome request={request} preview={preview} subject={subject} before={fulfilment} />}
-        <TextField step={step} hasFiles={drawings.length > 0} />
+        <TextField name="text" step={step} hasFiles={drawings.length > 0} />
         {step.files && (
-          <FileFields
-            title={t('Add photos or a report', '添加照片或报告')}
-            hint={t(`Up to ${FILES_MAX} images or PDFs`, `图片或 PDF，最多 ${FILES_MAX} 个`)}
-            accept="image/*,.pdf"
-            drawings={drawings}
-            uploads={uploads}
-            onFiles={uploads.add}
-            onChange={(kept) => attached.set({ drawings: kept })}
-          />
+          <PhotoFields drawings={drawings} uploads={uploads} onKeep={(kept) => attached.set({ drawings: kept })} />
         )}
       </div>
       {question}

@@ -9,7 +9,9 @@ import {
   Cargo,
   type Fulfilment,
   JobStage,
+  type LotStatus,
   type PartTransfer,
+  type PlantJob,
   Remedy,
 } from '../gen/millpool/v1/fulfilment_pb';
 import { DisagreementKind } from '../gen/millpool/v1/outcome_pb';
@@ -65,7 +67,7 @@ function CounterFields({ subject, fulfilment }: Props): ReactNode {
   );
 }
 
-function CarrierFields({ transfer }: { transfer: PartTransfer }): ReactNode {
+export function CarrierFields({ transfer }: { transfer: PartTransfer }): ReactNode {
   const t = useT();
   const isPriced = transfer.priceFen > 0;
   const arrangers = [Arranger.SENDER, Arranger.RECEIVER, ...(isPriced ? [Arranger.ALLIANCE] : [])];
@@ -148,17 +150,23 @@ function ReceiveFields(props: Props): ReactNode {
   );
 }
 
-function RejectFields(props: Props): ReactNode {
+interface RemedyProps {
+  /** Of the rejection's values in the form. */
+  path: (string | number)[];
+  lot: LotStatus | undefined;
+  makers: PlantJob[];
+}
+
+export function RemedyFields({ path, lot, makers }: RemedyProps): ReactNode {
   const t = useT();
-  const options = makersOf(props.subject, props.fulfilment).map((job) => ({
+  const options = makers.map((job) => ({
     value: job.id,
     label: joined(job.plantName, operationsName(job.operations, t)),
   }));
   return (
     <>
-      <PiecesField {...props} label={t('Rejected pieces', '拒收数量')} />
-      {props.subject.lot?.allowsWantedRemedy && (
-        <Form.Item name="wantedRemedy" label={t('Do you still need them?', '是否仍需要这些零件')}>
+      {lot?.allowsWantedRemedy && (
+        <Form.Item name={[...path, 'wantedRemedy']} label={t('Do you still need them?', '是否仍需要这些零件')}>
           <Radio.Group
             options={[
               { value: Remedy.REMAKE, label: t('Yes, remake them', '需要，请补做') },
@@ -169,10 +177,24 @@ function RejectFields(props: Props): ReactNode {
         </Form.Item>
       )}
       {options.length > 1 && (
-        <Form.Item name="jobId" label={t('Whose work is at fault', '责任工序')}>
+        <Form.Item
+          name={[...path, 'jobId']}
+          rules={[{ required: true, message: t('Choose one.', '请选择。') }]}
+          label={t('Whose work is at fault', '责任工序')}
+        >
           <Radio.Group options={options} />
         </Form.Item>
       )}
+    </>
+  );
+}
+
+function RejectFields(props: Props): ReactNode {
+  const t = useT();
+  return (
+    <>
+      <PiecesField {...props} label={t('Rejected pieces', '拒收数量')} />
+      <RemedyFields path={[]} lot={props.subject.lot} makers={makersOf(props.subject, props.fulfilment)} />
     </>
   );
 }

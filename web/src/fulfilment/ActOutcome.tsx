@@ -78,7 +78,7 @@ function NewPromise({ before, after, job }: { before: Fulfilment; after: Fulfilm
       <Comparison
         rows={[
           ...times,
-          [t('Promised by', '承诺完工时间'), format.dateTime(before.promisedByS), format.dateTime(after.promisedByS)],
+          [t('Promised by', '承诺交期'), format.dateTime(before.promisedByS), format.dateTime(after.promisedByS)],
           ...changedLines(before, after, t, format),
           [t('Price', '总价'), format.money(before.priceFen), format.money(after.priceFen)],
         ]}
@@ -115,7 +115,7 @@ function Remedies({ request, subject, before, chosen }: Props & { chosen: ActRes
           [stepOf(Action.CREDIT, t)!.label, credit.consequences],
         ]}
       />
-      {by && <div className="muted">{t(`A remake is promised by ${by}.`, `补做的承诺完工时间为 ${by}。`)}</div>}
+      {by && <div className="muted">{t(`A remake is promised by ${by}.`, `补做的承诺交期为 ${by}。`)}</div>}
     </>
   );
 }

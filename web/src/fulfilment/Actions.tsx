@@ -1,11 +1,12 @@
 import { Button } from 'antd';
 import { lazy, type ReactNode, Suspense } from 'react';
-import type { Action } from '../gen/millpool/v1/fulfilment_pb';
+import { Action, Cargo } from '../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../i18n';
 import { useOpenDialog } from '../ui/DialogHost';
 import { stepOf, type Subject } from './steps';
 
 const ActDialog = lazy(() => import('./ActDialog'));
+const SendDialog = lazy(() => import('./delivery/SendDialog'));
 const MoreMenu = lazy(() => import('../ui/MoreMenu'));
 
 interface Props {
@@ -19,7 +20,13 @@ interface Props {
 
 function useOpenAction(subject: Subject): (action: Action) => void {
   const open = useOpenDialog();
-  return (action) => open((close) => <ActDialog action={action} subject={subject} onClose={close} />);
+  const { transfer } = subject;
+
+  return (action) => {
+    if (action === Action.SEND && transfer?.cargo === Cargo.PARTS && !transfer.sentAtS)
+      open((close) => <SendDialog transfer={transfer} onClose={close} />);
+    else open((close) => <ActDialog action={action} subject={subject} onClose={close} />);
+  };
 }
 
 /** A button for each action, which opens its dialog. */

@@ -15,16 +15,45 @@ import { stockText } from '../orders/stock';
 import { Page } from '../ui/Page';
 import { sheetFact as fact } from '../ui/SheetFact';
 import { Actions, MoreActions } from './Actions';
+import { awaitsBuyer, type Line, noteNumber } from './delivery/lines';
+import { NoteLines } from './delivery/NoteLines';
+import { ReceiveButton } from './delivery/ReceiveButton';
 import { LoadedTransfer } from './LoadedTransfer';
 import { receiptPath } from './paths';
 import { Place } from './Place';
 import { choicesOf } from './todos';
 import { arrangerName, cargoName, destinationOf, outsideStop } from './words';
 
+interface Props {
+  transfer: PartTransfer;
+  order: Order;
+  /** Empty unless it carries finished parts. */
+  lines: Line[];
+}
+
+/** Material, workpieces or a return, which are known by their blanks. */
+function CargoFacts({ transfer: { cargo, pieces }, order }: Omit<Props, 'lines'>): ReactNode {
+  const t = useT();
+  const format = useFormat();
+  const names = useCatalogue();
+  const kg = format.number((Number(order.massG) * pieces) / 1000, 2);
+
+  return (
+    <>
+      {fact(t('Part', '零件'), partName(order.details), true)}
+      {fact(t('Goods', '货物'), joined(cargoName(cargo, t), names.materialName(order.material)))}
+      {fact(t('Stock', '毛坯规格'), stockText(order))}
+      {fact(t('Quantity', '数量'), <b>{t(`${pieces} pcs`, `${pieces} 件`)}</b>)}
+      {fact(t('Mass as stock', '毛坯总重'), `${kg} kg`)}
+    </>
+  );
+}
+
 /** It shows no prices, because drivers and other companies read it. */
-function Note({ transfer, order }: { transfer: PartTransfer; order: Order }): ReactNode {
-  const [t, format, names, timeZone] = [useT(), useFormat(), useCatalogue(), use(DefaultZone)];
-  const { pieces, sentAtS, receivedAtS, piecesReceived } = transfer;
+function Note({ transfer, order, lines }: Props): ReactNode {
+  const t = useT();
+  const timeZone = use(DefaultZone);
+  const { sentAtS, receivedAtS, piecesReceived } = transfer;
   // The address in this browser may be one that only the sender's network reaches.
   const url = (useStore(session)?.webUrl || location.origin) + receiptPath(transfer);
   // A filed paper needs the year.
@@ -42,7 +71,7 @@ function Note({ transfer, order }: { transfer: PartTransfer; order: Order }): Re
         <div>
           <h2>{t('Delivery note 送货单', '送货单')}</h2>
           <div>
-            {t('No.', '单号')} {transfer.bookingId}-T{transfer.id}
+            {t('No.', '单号')} {noteNumber(lines[0]?.transfer ?? transfer)}
           </div>
           <div className="small-print">{t('Scan the code to sign for it.', '收货方扫码即可签收。')}</div>
         </div>
@@ -63,16 +92,16 @@ function Note({ transfer, order }: { transfer: PartTransfer; order: Order }): Re
       <dl>
         {fact(
           t('From', '发货单位'),
-          <Place stop={transfer.from} isDestination={destinationOf(transfer) === 'from'} />,
+          <Place isFormal stop={transfer.from} isDestination={destinationOf(transfer) === 'from'} />,
           true,
         )}
-        {fact(t('To', '收货单位'), <Place stop={transfer.to} isDestination={destinationOf(transfer) === 'to'} />, true)}
-        {fact(t('Order', '订单号'), order.reference)}
-        {fact(t('Part number', '图号'), partName(order.details))}
-        {fact(t('Goods', '货物'), joined(cargoName(transfer.cargo, t), names.materialName(order.material)))}
-        {fact(t('Stock', '毛坯规格'), stockText(order))}
-        {fact(t('Quantity', '数量'), <b>{t(`${pieces} pcs`, `${pieces} 件`)}</b>)}
-        {fact(t('Mass as stock', '毛坯总重'), `${format.number((Number(order.massG) * pieces) / 1000, 2)} kg`)}
+        {fact(
+          t('To', '收货单位'),
+          <Place isFormal stop={transfer.to} isDestination={destinationOf(transfer) === 'to'} />,
+          true,
+        )}
+        {fact(t('Purchase number', '采购单号'), order.reference, true)}
+        {lines.length === 0 && <CargoFacts transfer={transfer} order={order} />}
         {fact(sentAtS ? t('Left', '发货时间') : t('Leave by', '应发时间'), time(sentAtS || transfer.sendByS))}
         {fact(receivedAtS ? t('Arrived', '到货时间') : t('Arrive by', '应到时间'), time(receivedAtS || transfer.dueS))}
         {fact(
@@ -80,16 +109,22 @@ function Note({ transfer, order }: { transfer: PartTransfer; order: Order }): Re
           joined(arrangerName(transfer.arrangedBy, t), transfer.carrier, transfer.trackingNumber),
           true,
         )}
+      </dl>
+      {lines.length > 0 && <NoteLines lines={lines} />}
+      <dl className="note-lines">
         {fact(t('Sender’s signature', '发货人签字'), blank)}
         {fact(t('Driver’s signature', '送货人签字'), blank)}
-        {fact(t('Pieces received', '实收数量'), (!transfer.isImplied && piecesReceived) || blank)}
-        {fact(t('Receiver’s signature, date', '收货人签章及日期'), blank)}
+        {lines.length === 0 && fact(t('Pieces received', '实收数量'), (!transfer.isImplied && piecesReceived) || blank)}
+        {fact(t('Receiver’s signature, date', '收货人签章及日期'), blank, lines.length > 0)}
       </dl>
     </article>
   );
 }
 
-function NoteActions({ transfer }: { transfer: PartTransfer }): ReactNode {
+function NoteActions({ transfer, lines }: Omit<Props, 'order'>): ReactNode {
+  if (lines.some(awaitsBuyer))
+    return <ReceiveButton anchors={[transfer]} isReceived={transfer.receivedAtS > 0} isDue={false} />;
+
   const subject = { bookingId: transfer.bookingId, transfer };
   const { actions, more } = choicesOf(subject);
   // The note is incomplete until it names the processor.
@@ -109,13 +144,13 @@ export default function DeliveryNotePage(): ReactNode {
     <div className="job-page">
       <Page title={t('Delivery note', '送货单')}>
         <LoadedTransfer>
-          {(transfer, { order }) => (
+          {(transfer, { order }, lines) => (
             <div className="job">
               <div className="subject-actions no-print">
                 <Button type="primary" icon={<PrinterOutlined aria-hidden />} data-prints onClick={() => print()}>
                   {t('Print', '打印')}
                 </Button>
-                <NoteActions transfer={transfer} />
+                <NoteActions transfer={transfer} lines={lines} />
               </div>
               <p className="muted no-print">
                 {t(
@@ -123,7 +158,7 @@ export default function DeliveryNotePage(): ReactNode {
                   '本站使用公共可信证书时，微信才能扫码打开；否则请收货方在“待办”中签收。',
                 )}
               </p>
-              <Note transfer={transfer} order={order!} />
+              <Note transfer={transfer} order={order!} lines={lines} />
             </div>
           )}
         </LoadedTransfer>

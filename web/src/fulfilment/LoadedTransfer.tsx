@@ -6,15 +6,19 @@ import type { Fulfilment, PartTransfer } from '../gen/millpool/v1/fulfilment_pb'
 import { useT } from '../i18n';
 import { Loaded } from '../ui/Loaded';
 import { useFulfilment } from './api';
+import { useLines } from './delivery/api';
+import { type Line, noteLines } from './delivery/lines';
 
 /** Loads the transfer that the address names. A printed note can outlive it, or be scanned by another company. */
 export function LoadedTransfer({
   children,
 }: {
-  children(transfer: PartTransfer, fulfilment: Fulfilment): ReactNode;
+  /** `lines` are the finished parts that travel together; none for other cargo. */
+  children(transfer: PartTransfer, fulfilment: Fulfilment, lines: Line[]): ReactNode;
 }): ReactNode {
   const [t, { booking = '', id }] = [useT(), useParams()];
   const query = useFulfilment(booking);
+  const purchase = useLines(booking);
   const unknown = (
     <Alert
       type="warning"
@@ -31,7 +35,11 @@ export function LoadedTransfer({
     <Loaded query={query}>
       {(fulfilment) => {
         const transfer = fulfilment.transfers.find((one) => `${one.id}` === id);
-        return transfer ? children(transfer, fulfilment) : unknown;
+        if (!transfer) return unknown;
+
+        return (
+          <Loaded query={purchase}>{(lines) => children(transfer, fulfilment, noteLines(lines, transfer))}</Loaded>
+        );
       }}
     </Loaded>
   );

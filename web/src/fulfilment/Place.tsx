@@ -3,7 +3,7 @@ import { useCatalogue } from '../api/catalogue';
 import type { Stop } from '../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../i18n';
 import { positionText } from '../lib/position';
-import { joined } from '../lib/text';
+import { joined, withCompany } from '../lib/text';
 import { stopName } from './words';
 import './fulfilment.css';
 
@@ -14,10 +14,12 @@ interface Props {
   stop: Stop | undefined;
   /** Somebody has yet to drive there, so a missing address is pointed out. */
   isDestination?: boolean;
+  /** A printed paper also names a plant's company. */
+  isFormal?: boolean;
 }
 
 /** One end of a transfer, with its address and contact. */
-export function Place({ label, stop, isDestination }: Props): ReactNode {
+export function Place({ label, stop, isDestination, isFormal }: Props): ReactNode {
   const [t, names] = [useT(), useCatalogue()];
   const { address, position, contactName, contactPhone = '' } = stop ?? {};
   // The sender chooses an outside step's processor, and a stop without a name is not known yet.
@@ -26,7 +28,9 @@ export function Place({ label, stop, isDestination }: Props): ReactNode {
     <div className="place">
       {label && <span className="muted">{label}</span>}
       <div>
-        <b>{stopName(stop, t, names.outsideStepName)}</b>
+        <b>
+          {withCompany(stopName(stop, t, names.outsideStepName), isFormal && stop?.plantId ? stop.companyName : '')}
+        </b>
         <div>
           {joined(address || positionText(position), contactName)}{' '}
           {PHONE.test(contactPhone) ? (

@@ -3,7 +3,9 @@ import { Link } from 'react-router';
 import { useT } from '../i18n';
 import { LinkButton } from '../ui/LinkButton';
 import { Page } from '../ui/Page';
+import { Section } from '../ui/Section';
 import { Actions, MoreActions } from './Actions';
+import { Delivery } from './delivery/Delivery';
 import { LoadedTransfer } from './LoadedTransfer';
 import { notePath, useLotPath } from './paths';
 import { Summary } from './Summary';
@@ -16,7 +18,16 @@ export default function ReceiptPage(): ReactNode {
   return (
     <Page title={t('Receipt', '收货签收')}>
       <LoadedTransfer>
-        {(transfer, { order }) => {
+        {(transfer, { order }, lines) => {
+          if (lines.length > 0)
+            return (
+              <Section title={order?.reference || transfer.bookingId}>
+                <ul className="subjects">
+                  <Delivery lines={lines} />
+                </ul>
+              </Section>
+            );
+
           const { bookingId } = transfer;
           const subject = { bookingId, transfer };
           const { actions, more } = choicesOf(subject);

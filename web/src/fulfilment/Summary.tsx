@@ -1,8 +1,10 @@
 /** The facts of a subject, as lists, pages and dialogs show them. */
 
-import type { ReactNode } from 'react';
+import { type ReactNode, use } from 'react';
 import { useCatalogue } from '../api/catalogue';
 import {
+  Action,
+  Arranger,
   type Counter,
   FirstArticle,
   JobStage,
@@ -11,16 +13,19 @@ import {
   type PlantJob,
   type Rejection,
   Remedy,
+  TodoKind,
 } from '../gen/millpool/v1/fulfilment_pb';
 import { hoursOf, slotText } from '../hourly/words';
 import { useT } from '../i18n';
 import { useServerText } from '../i18n/server';
 import { useFormat } from '../lib/format';
-import { joined, withCompany } from '../lib/text';
+import { joined } from '../lib/text';
+import { Notes } from '../orders/Notes';
 import { usePermissions } from '../orders/permissions';
 import { fixedPriceText } from '../orders/priceLines';
 import { Pill } from '../ui/Pill';
 import { DisagreementNote } from './DisagreementNote';
+import { OwnPlant } from './ownPlant';
 import { Place } from './Place';
 import type { Subject } from './steps';
 import { SuppliesNote } from './Supplies';
@@ -59,9 +64,7 @@ export function RemakeMark({ of }: { of: { isRemake: boolean; promisedByS: bigin
   const [t, by] = [useT(), useFormat().dateTime(of.promisedByS)];
   return (
     of.isRemake && (
-      <Pill tone="warning">
-        {of.promisedByS > 0 ? t(`Remake, by ${by}`, `补做，${by} 前完工`) : t('Remake', '补做')}
-      </Pill>
+      <Pill tone="warning">{of.promisedByS > 0 ? t(`Remake, by ${by}`, `补做，交期 ${by}`) : t('Remake', '补做')}</Pill>
     )
   );
 }
@@ -120,9 +123,17 @@ export function ProvisionalNote({ job }: { job: PlantJob }): ReactNode {
   );
 }
 
+/** The minutes that a plant agrees to, and that limit its pay. */
+function StatedTimes({ job }: { job: PlantJob }): ReactNode {
+  const t = useT();
+  const minutes = job.times.map(({ runMsPerPiece }) => Number((runMsPerPiece / 60_000).toFixed(2))).join(' + ');
+  return minutes && <b>{t(`${minutes} min per piece`, `单件工时 ${minutes} 分钟`)}</b>;
+}
+
 function JobSummary({ job, withDisagreement }: { job: PlantJob; withDisagreement: boolean }): ReactNode {
   const [t, format, names, { isBuyer }] = [useT(), useFormat(), useCatalogue(), usePermissions()];
   const [tone, stage] = stageOf(job, t);
+  const isOwn = use(OwnPlant) === job.plantId;
   const isEnded = job.stage === JobStage.ENDED;
   const start = job.stage < JobStage.RUNNING && job.assignments[0]?.startS;
   return (
@@ -131,12 +142,7 @@ function JobSummary({ job, withDisagreement }: { job: PlantJob; withDisagreement
         <Pill tone={tone}>{stage}</Pill>
         <FirstArticleMark job={job} />
         {!isEnded && <RemakeMark of={job} />}
-        <span>
-          {joined(
-            isBuyer ? withCompany(job.plantName, job.memberName) : job.plantName,
-            operationsName(job.operations, t),
-          )}
-        </span>
+        <span>{joined(!isOwn && job.plantName, operationsName(job.operations, t))}</span>
       </div>
       <div className="muted">
         {job.slot
@@ -149,9 +155,11 @@ function JobSummary({ job, withDisagreement }: { job: PlantJob; withDisagreement
               !!start && t(`starts ${format.dateTime(start)}`, `${format.dateTime(start)} 开工`),
             )}
       </div>
+      {isOwn && job.stage === JobStage.OFFERED && !job.slot && <StatedTimes job={job} />}
       <Pay job={job} />
       <SuppliesNote job={job} />
       <ProvisionalNote job={job} />
+      {job.reviewNote && !job.counter && <Notes notes={[job.reviewNote]} />}
       {job.counter && <CounterSummary counter={job.counter} />}
       {withDisagreement && <DisagreementNote disagreement={job.disagreement} />}
     </>
@@ -194,13 +202,37 @@ export function TransferFacts({ transfer }: { transfer: PartTransfer }): ReactNo
   );
 }
 
-function TransferSummary({ transfer }: { transfer: PartTransfer }): ReactNode {
+/** The end of a transfer that is not the reader's own, and how the goods travel. `kind` is that of its to-do line. */
+export function OtherEnd({ transfer, kind }: { transfer: PartTransfer; kind: TodoKind }): ReactNode {
+  const t = useT();
+  const { actions, sentAtS, arrangedBy, carrier, trackingNumber } = transfer;
+  const isSender = kind === TodoKind.SEND || (sentAtS > 0 && !actions.includes(Action.RECEIVE));
+  const end = isSender || transfer.to?.isOutside ? 'to' : 'from';
+  const transport = joined(arrangedBy !== Arranger.SENDER && arrangerName(arrangedBy, t), carrier, trackingNumber);
+
+  return (
+    <>
+      <Place
+        label={end === 'to' ? t('To', '收货') : t('From', '发货')}
+        stop={transfer[end]}
+        isDestination={destinationOf(transfer) === end}
+      />
+      {transport && <div className="muted">{transport}</div>}
+    </>
+  );
+}
+
+function TransferSummary({ transfer, kind }: { transfer: PartTransfer; kind?: TodoKind }): ReactNode {
   return (
     <>
       <div className="row">
         <TransferHead transfer={transfer} />
       </div>
-      <TransferFacts transfer={transfer} />
+      {kind === TodoKind.SEND || kind === TodoKind.RECEIVE ? (
+        <OtherEnd transfer={transfer} kind={kind} />
+      ) : (
+        <TransferFacts transfer={transfer} />
+      )}
       <DisagreementNote disagreement={transfer.disagreement} />
     </>
   );
@@ -269,9 +301,11 @@ interface Props {
   subject: Subject;
   /** A job has several lines and dialogs, and only some are about its disagreement. */
   withDisagreement?: boolean;
+  /** Of the to-do line that shows it, which leaves out what the reader knows. */
+  kind?: TodoKind;
 }
 
-export function Summary({ subject, withDisagreement = false }: Props): ReactNode {
+export function Summary({ subject, withDisagreement = false, kind }: Props): ReactNode {
   const { claim, rejection, heldReport, lot, transfer, job } = subject;
   const [t, format, server] = [useT(), useFormat(), useServerText()];
   if (claim) return <DisagreementNote disagreement={claim} />;
@@ -297,7 +331,7 @@ export function Summary({ subject, withDisagreement = false }: Props): ReactNode
   }
   if (lot) return <LotSummary lot={lot} />;
   return transfer ? (
-    <TransferSummary transfer={transfer} />
+    <TransferSummary transfer={transfer} kind={kind} />
   ) : (
     job && <JobSummary job={job} withDisagreement={withDisagreement} />
   );

@@ -33,7 +33,7 @@ function outsideStepsOf({ supplies, operations }: PlantJob, order: Order | undef
 }
 
 /** The plant's duties, one per line. It shows no amounts, because the job sheet prints it. */
-export function Duties({ job, order: given }: Props): ReactNode {
+export function Duties({ job, order: given, withAddress = true }: Props & { withAddress?: boolean }): ReactNode {
   const [t, format, names, { bookingId, supplies, quantity }] = [useT(), useFormat(), useCatalogue(), job];
   const loaded = useQuery({
     queryKey: ['job-order', bookingId],
@@ -63,7 +63,7 @@ export function Duties({ job, order: given }: Props): ReactNode {
       {supplies?.delivery && (
         <div>
           <b>{t('You deliver the finished parts', '本厂负责送货上门')}</b>
-          {order?.details?.deliveryAddress && t(': ', '：') + order.details.deliveryAddress}
+          {withAddress && order?.details?.deliveryAddress && t(': ', '：') + order.details.deliveryAddress}
         </div>
       )}
     </>

@@ -1,7 +1,7 @@
 import { type ComponentType, createContext, lazy, type ReactNode, Suspense, use } from 'react';
 import { Link } from 'react-router';
 import type { BillingTodo } from '../gen/millpool/v1/billing_pb';
-import { type EnquiryTodo, JobStage, type Todo, TodoKind } from '../gen/millpool/v1/fulfilment_pb';
+import { Cargo, type EnquiryTodo, JobStage, type Todo, TodoKind } from '../gen/millpool/v1/fulfilment_pb';
 import type { UnreadMessages } from '../gen/millpool/v1/inbox_pb';
 import { slotText } from '../hourly/words';
 import { useT } from '../i18n';
@@ -11,8 +11,12 @@ import { useMachineName } from '../orders/api';
 import { usePermissions } from '../orders/permissions';
 import { LinkButton } from '../ui/LinkButton';
 import { Actions, MoreActions } from './Actions';
+import { DeliveryTodo } from './delivery/DeliveryTodo';
+import { awaitsReceipt } from './delivery/lines';
+import { ReceiveButton } from './delivery/ReceiveButton';
+import { rowsOf } from './delivery/todoGroups';
 import { DisagreementNote } from './DisagreementNote';
-import { EnquiryLine } from './EnquiryLine';
+import { EnquiryLines } from './EnquiryLine';
 import { notePath, useLotPath } from './paths';
 import { Place } from './Place';
 import { Summary } from './Summary';
@@ -27,13 +31,15 @@ export const WorkButtons = createContext<ComponentType<{ todo: Todo }>>(() => nu
 
 function WorkFacts({ todo }: { todo: Todo }): ReactNode {
   const [t, machineName] = [useT(), useMachineName()];
+  const isNamedInDuties = todo.transfer?.cargo === Cargo.PARTS && todo.job?.supplies?.delivery;
+
   return (
     <>
       <div className="place">
         <span className="muted">{t('On', '设备')}</span>
         <b>{machineName(todo.machineId)}</b>
       </div>
-      {todo.transfer && <Place label={t('Then', '送往')} stop={todo.transfer.to} />}
+      {todo.transfer && !isNamedInDuties && <Place label={t('Then', '送往')} stop={todo.transfer.to} />}
     </>
   );
 }
@@ -76,6 +82,8 @@ function Line({ todo, now, hasTitle, isRepeat }: LineProps): ReactNode {
   const [subject, heading] = [subjectOf(todo), headingOf(todo, t)];
   const { actions, more } = choicesOn(todo);
   const isUrgent = !todo.isWaiting && isNotice(todo);
+  const isDelivery = todo.kind === TodoKind.RECEIVE && awaitsReceipt(todo.transfer);
+
   return (
     <li aria-label={`${heading}: ${lotTitle(todo)}`} className={isUrgent ? 'urgent' : undefined}>
       <div className="subject">
@@ -84,7 +92,7 @@ function Line({ todo, now, hasTitle, isRepeat }: LineProps): ReactNode {
         {todo.slot && todo.lot ? (
           <div>{slotText(todo.slot, t, format)}</div>
         ) : (
-          !isRepeat && <Summary subject={subject} withDisagreement={isDisagreement(todo)} />
+          !isRepeat && <Summary subject={subject} withDisagreement={isDisagreement(todo)} kind={todo.kind} />
         )}
         {isRepeat && isDisagreement(todo) && <DisagreementNote disagreement={todo.job?.disagreement} />}
         {isWork(todo) && <WorkFacts todo={todo} />}
@@ -95,7 +103,8 @@ function Line({ todo, now, hasTitle, isRepeat }: LineProps): ReactNode {
       </div>
       <div className="subject-actions">
         {isWork(todo) && <Work todo={todo} />}
-        <Actions subject={subject} actions={actions} isDue={!todo.isWaiting && !isWork(todo)} />
+        {isDelivery && <ReceiveButton anchors={[todo.transfer!]} isDue={!todo.isWaiting} />}
+        <Actions subject={subject} actions={actions} isDue={!todo.isWaiting && !isWork(todo) && !isDelivery} />
         {subject.transfer && <LinkButton to={notePath(subject.transfer)}>{t('Delivery note', '送货单')}</LinkButton>}
         {todo.slot && todo.lot && (
           <LinkButton type="primary" to={pathOf(todo.bookingId)}>
@@ -107,6 +116,10 @@ function Line({ todo, now, hasTitle, isRepeat }: LineProps): ReactNode {
       </div>
     </li>
   );
+}
+
+function keyOf({ bookingId, kind, subjectId, operation, dispute }: Todo): string {
+  return `${bookingId} ${kind} ${subjectId} ${operation} ${dispute?.line?.entryId} ${dispute?.account?.kind}`;
 }
 
 interface Props {
@@ -126,21 +139,16 @@ export function TodoList({ title, todos, enquiries = [], unread = [], billing = 
     <section className="panel no-print" aria-label={title}>
       <h2>{title}</h2>
       <ul className="subjects">
-        {[...todos]
-          .sort((a, b) => Number(isNotice(b)) - Number(isNotice(a)))
-          .map((todo, index, all) => (
-            <Line
-              key={`${todo.bookingId} ${todo.kind} ${todo.subjectId} ${todo.operation} ${todo.dispute?.line?.entryId} ${todo.dispute?.account?.kind}`}
-              todo={todo}
-              now={now}
-              hasTitle={todo.bookingId !== within}
-              isRepeat={
-                todo.bookingId === within &&
-                todo.job?.id === todo.subjectId &&
-                all[index - 1]?.subjectId === todo.subjectId
-              }
-            />
-          ))}
+        {rowsOf(todos).map((row, index, rows) => {
+          const [todo] = row;
+          if (row.length > 1) return <DeliveryTodo key={keyOf(todo)} todos={row} now={now} />;
+
+          const isOwnJob = todo.bookingId === within && todo.job?.id === todo.subjectId;
+          const isRepeat = isOwnJob && rows[index - 1]?.[0].subjectId === todo.subjectId;
+          return (
+            <Line key={keyOf(todo)} todo={todo} now={now} hasTitle={todo.bookingId !== within} isRepeat={isRepeat} />
+          );
+        })}
         <Suspense>
           {billing.map((todo) => (
             <BillingLine key={todo.month} todo={todo} />
@@ -149,9 +157,7 @@ export function TodoList({ title, todos, enquiries = [], unread = [], billing = 
             <UnreadLine key={`${messages.bookingId} ${messages.jobId}`} unread={messages} />
           ))}
         </Suspense>
-        {enquiries.map((todo) => (
-          <EnquiryLine key={todo.enquiryId} todo={todo} />
-        ))}
+        <EnquiryLines todos={enquiries} />
       </ul>
     </section>
   );

@@ -8,6 +8,7 @@ import { Loaded } from '../ui/Loaded';
 import { Page } from '../ui/Page';
 import { Pager } from '../ui/Pager';
 import { TODO_PAGE_SIZE, useTodos } from './api';
+import { enquiriesOfTurn } from './enquiryGroups';
 import { TodoList } from './TodoList';
 
 interface Props {
@@ -52,12 +53,12 @@ export function TodoPage({ actions, notice, hasNotices, empty, children }: Props
               todos={todos.filter(({ isWaiting }) => !isWaiting)}
               unread={unread}
               billing={billing}
-              enquiries={enquiries.filter(({ isWaiting }) => !isWaiting)}
+              enquiries={enquiriesOfTurn(enquiries, false)}
             />
             <TodoList
               title={t(`Waiting (${waitingCount})`, `等待中（${waitingCount}）`)}
               todos={todos.filter(({ isWaiting }) => isWaiting)}
-              enquiries={enquiries.filter(({ isWaiting }) => isWaiting)}
+              enquiries={enquiriesOfTurn(enquiries, true)}
             />
             <Pager next={nextPageToken} />
             {children}

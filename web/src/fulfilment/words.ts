@@ -10,7 +10,7 @@ import {
   type Stop,
 } from '../gen/millpool/v1/fulfilment_pb';
 import type { Translate } from '../i18n';
-import { joined, withCompany } from '../lib/text';
+import { joined } from '../lib/text';
 import type { Tone } from '../ui/Pill';
 
 function endName(cause: EndCause, t: Translate): string {
@@ -75,7 +75,7 @@ export function arrangerName(arranger: Arranger, t: Translate): string {
 export function stopName(stop: Stop | undefined, t: Translate, stepName: (id: string) => string): string {
   if (stop?.isOutside)
     return joined(stop.processorName, t('Outside step: ', '外协：') + stop.name.split(' + ').map(stepName).join(' + '));
-  return withCompany(stop?.name ?? '', stop?.companyName) || t('To be confirmed', '待定');
+  return stop?.name || t('To be confirmed', '待定');
 }
 
 /** The end that the driver has to find: the sender's if the receiver collects. Undefined after the receipt. */
@@ -109,5 +109,5 @@ export function lotTitle({
   part?: string;
   bookingId: string;
 }): string {
-  return joined(reference || part, bookingId);
+  return joined(reference, part !== reference && part, bookingId);
 }

@@ -34,7 +34,7 @@ function Changes({ before, after }: { before: Booking; after: Booking }): ReactN
   const isTracked = useFulfilment(before.id).data?.isTracked;
   const rows: [string, (booking: Booking) => string][] = [
     [t('Quantity', '数量'), ({ order }) => format.number(order?.quantity ?? 0)],
-    [t('Promised by', '承诺完工时间'), ({ promise }) => format.dateTime(promise?.byS ?? 0)],
+    [t('Promised by', '承诺交期'), ({ promise }) => format.dateTime(promise?.byS ?? 0)],
     [t('Price', '总价'), ({ promise }) => format.money(promise?.price?.totalFen ?? 0)],
   ];
   const [old, next] = [before, after].map(({ order }) => order?.details?.drawings ?? []) as [Drawing[], Drawing[]];

@@ -19,6 +19,7 @@ import { usePermissions } from './permissions';
 import { PriceFacts } from './PriceFacts';
 import { Scope } from './Scope';
 import { stockText } from './stock';
+import { promisesArrival } from './supplies';
 import { Terms } from './Terms';
 
 /** The order page's side column: part, price, drawings and delivery. */
@@ -28,7 +29,7 @@ export function OrderFacts({ booking, fulfilment }: { booking: Booking; fulfilme
   const buyerName = useBuyerName(isBuyer ? undefined : booking.buyer);
   const order = booking.order!;
   const { options, details, supplies } = order;
-  const quotation = /^(Q\d{8}-\d+)\/\d+$/.exec(details?.line ?? '')?.[1];
+  const source = /^([PQ]\d{8}-\d+)\/\d+$/.exec(details?.line ?? '')?.[1];
   const memberNames = useMemberNames();
   const delivery: Fact[] = [
     [
@@ -49,8 +50,8 @@ export function OrderFacts({ booking, fulfilment }: { booking: Booking; fulfilme
             [t('Buyer', '需求方'), buyerName],
             [t('Part number', '图号'), partName(details)],
             [
-              t('Quotation', '报价单'),
-              quotation && (isBuyer && mayAct ? <Link to={`/quotations/${quotation}`}>{quotation}</Link> : quotation),
+              source?.startsWith('P') ? t('Purchase', '采购单') : t('Quotation', '报价单'),
+              source && (isBuyer && mayAct ? <Link to={`/purchases/${source}`}>{source}</Link> : source),
             ],
             [t('Material', '材料'), names.materialName(order.material)],
             [t('Quantity', '数量'), `${format.number(order.quantity)} ${t('pcs', '件')}`],
@@ -64,6 +65,9 @@ export function OrderFacts({ booking, fulfilment }: { booking: Booking; fulfilme
               ),
             ],
             [releaseName(t, supplies?.material), order.releaseS > 0 && format.date(order.releaseS)],
+            // A timeline begins with the booking.
+            [t('Placed', '下单时间'), !fulfilment?.isTracked && format.dateTime(booking.createdAtS)],
+            [t('Due date', '期望交期'), format.date(order.dueS)],
             [t('Latest acceptable date', '最迟交期'), order.deadlineS > 0 && format.date(order.deadlineS)],
             [t('Budget', '预算上限'), order.budgetFen > 0 && format.money(order.budgetFen)],
             [t('Excluded plants', '排除的工厂'), order.excludedPlants.map(plantName).join('\n')],
@@ -76,7 +80,7 @@ export function OrderFacts({ booking, fulfilment }: { booking: Booking; fulfilme
         <h2>{t('Promised price and terms', '承诺价与条款')}</h2>
         <PriceFacts price={booking.promise?.price} lines={booking.priceLines} carbon={booking.promise?.carbon} />
         <div className="order-scope">
-          <Scope order={order} />
+          <Scope order={order} isArrival={promisesArrival(booking)} />
         </div>
         <Terms terms={booking.commercialTerms} hasLines={hasOtherCosts(booking)} />
       </section>

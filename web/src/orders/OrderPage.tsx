@@ -15,6 +15,7 @@ import { useT } from '../i18n';
 import { useForecast } from '../learning/api';
 import { confidenceText } from '../learning/confidence';
 import { useFormat } from '../lib/format';
+import { joined } from '../lib/text';
 import { useSessions } from '../remote/api';
 import SessionList from '../remote/SessionList';
 import { Facts } from '../ui/Facts';
@@ -33,6 +34,7 @@ import { usePermissions } from './permissions';
 import { RouteProgress } from './RouteProgress';
 import { ShortDelivery } from './ShortDelivery';
 import { isClosing, isOpen, isShort, OrderStatus } from './status';
+import { promiseName, promisesArrival } from './supplies';
 import './orders.css';
 
 /** The navigation state with which the quote page opens a new order. */
@@ -74,23 +76,21 @@ function Summary({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
   const charges = useCharges(booking.id).data;
   const { likelyByS = 0n, confidenceBp = 0 } = useForecast(booking) ?? {};
   const isCompleted = booking.status === BookingStatus.COMPLETED;
+  const isArrival = promisesArrival(booking);
+  const likely = isArrival ? t('Can arrive from', '预计最早到货') : t('Likely completion', '预计完工');
   const planned = completesAtS ? format.dateTime(completesAtS) : t('To be replanned', '待重新排产');
   return (
     <section className="panel" aria-label={t('Summary', '概要')}>
       <Facts
         large
         items={[
-          [t('Promised by', '承诺完工时间'), (isOpen(booking) || isCompleted) && format.dateTime(promise?.byS ?? 0)],
-          [
-            t('Remake promised by', '补做承诺完工时间'),
-            isOpen(booking) && remake && format.dateTime(remake.promisedByS),
-          ],
+          [promiseName(isArrival, t), (isOpen(booking) || isCompleted) && format.dateTime(promise?.byS ?? 0)],
+          [t('Remake promised by', '补做承诺交期'), isOpen(booking) && remake && format.dateTime(remake.promisedByS)],
           [t('Confidence now', '当前按期把握'), likelyByS > 0 && confidenceText(confidenceBp)],
           likelyByS > 0
-            ? [t('Likely completion', '预计完工'), format.dateTime(likelyByS)]
+            ? [likely, format.dateTime(likelyByS)]
             : [t('Planned completion', '预计完工'), isOpen(booking) && planned],
           [t('Completed on', '完工时间'), isCompleted && planned],
-          [t('Due date', '期望交期'), format.date(booking.order!.dueS)],
           [t('Good pieces', '合格数量'), isCompleted && delivery?.piecesGood],
           [t('Price at most', '价格上限'), format.money(promise?.price?.totalFen ?? 0)],
           [t('Plus one-off costs', '另加一次性费用'), oneOffFen > 0 && format.money(oneOffFen)],
@@ -176,7 +176,7 @@ function Details({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
 
 /** One order, for its buyer, an operator or, read-only, an auditor. */
 export default function OrderPage(): ReactNode {
-  const [t, format, { id = '' }, { isBuyer }] = [useT(), useFormat(), useParams(), usePermissions()];
+  const [t, { id = '' }, { isBuyer }] = [useT(), useParams(), usePermissions()];
   const query = useBooking(id);
   const { data: fulfilment, dataUpdatedAt, isFetched } = useFulfilment(id, Boolean(query.data));
   // The stage comes from the later response: it changes without the booking, but the watch can overtake the poll.
@@ -187,15 +187,14 @@ export default function OrderPage(): ReactNode {
   const hint = booking && (
     <div className="row" style={{ marginTop: 4 }}>
       <OrderStatus booking={booking} />
-      <span>
-        {booking.id} ·{' '}
-        {t(`placed ${format.dateTime(booking.createdAtS)}`, `${format.dateTime(booking.createdAtS)} 下单`)}
-      </span>
+      <span>{booking.id}</span>
     </div>
   );
   return (
     <Page
-      title={booking?.order?.reference || t(`Order ${id}`, `订单 ${id}`)}
+      title={
+        joined(...new Set([booking?.order?.reference, booking?.order?.details?.part])) || t(`Order ${id}`, `订单 ${id}`)
+      }
       hint={hint}
       actions={booking && <OrderActions booking={booking} fulfilment={fulfilment} />}
     >

@@ -70,7 +70,7 @@ export function OrderStatus({ booking, risk = booking }: { booking: Booking; ris
   return (
     <span className="row" style={{ display: 'inline-flex', gap: 4 }}>
       <Pill tone={tone}>{label}</Pill>
-      {alarm && isOpen(booking) && <Pill tone="bad">{alarm}</Pill>}
+      {alarm && (isOpen(booking) || booking.stage === OrderStage.IN_DELIVERY) && <Pill tone="bad">{alarm}</Pill>}
     </span>
   );
 }

@@ -1,6 +1,6 @@
 /** What plants provide besides machining, in words. */
 
-import type { Order } from '../gen/millpool/v1/booking_pb';
+import type { Booking, Order } from '../gen/millpool/v1/booking_pb';
 import type { Translate } from '../i18n';
 
 /** What an order's price includes besides machining, and what it leaves to the buyer. */
@@ -18,4 +18,13 @@ export function scopeOf(order: Order, t: Translate): { included: string[]; exclu
   if (delivery) included.push(t('delivery', '送货'));
   else excluded.push(t('final delivery', '成品运费'));
   return { included, excluded };
+}
+
+/** Whether a booking's promise is for the arrival of its parts. Bookings without price lines are older than that rule. */
+export function promisesArrival({ order, priceLines }: Pick<Booking, 'order' | 'priceLines'>): boolean {
+  return Boolean(order?.supplies?.delivery) && priceLines.length > 0;
+}
+
+export function promiseName(isArrival: boolean | undefined, t: Translate): string {
+  return isArrival ? t('Arrives by', '承诺到货时间') : t('Promised by', '承诺完工时间');
 }

@@ -5,7 +5,7 @@ import { JobStage, type PlantJob } from '../../gen/millpool/v1/fulfilment_pb';
 import { hoursText } from '../../hourly/words';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
-import { joined, withCompany } from '../../lib/text';
+import { joined } from '../../lib/text';
 import { useMachineName } from '../../orders/api';
 import { countSourceText } from '../../orders/countSource';
 import { usePermissions } from '../../orders/permissions';
@@ -68,7 +68,7 @@ export function JobStep({ job, route, isNext }: Props): ReactNode {
       <div className="row">
         <Pill tone={tone}>{stage}</Pill>
         <b>
-          <PlantLink id={job.plantId} name={withCompany(job.plantName, job.memberName)} />
+          <PlantLink id={job.plantId} name={job.plantName} />
         </b>
         <FirstArticleMark job={job} />
       </div>

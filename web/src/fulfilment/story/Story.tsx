@@ -7,6 +7,7 @@ import { useT } from '../../i18n';
 import { Section } from '../../ui/Section';
 import { Actions, MoreActions } from '../Actions';
 import { ClaimNote } from '../ClaimNote';
+import { awaitsReceipt } from '../delivery/lines';
 import { DisagreementNote } from '../DisagreementNote';
 import { notePath, useLotPath } from '../paths';
 import { Delays, Movements, Waits } from '../Record';
@@ -17,6 +18,9 @@ import { stopName } from '../words';
 import { JobStep } from './JobStep';
 import { sequenceOf } from './sequence';
 import './story.css';
+
+/** The dialog that receives a delivery includes these. */
+const INSPECTION = [Action.ACCEPT_PARTS, Action.REJECT_PARTS];
 
 interface Props {
   subject: Subject;
@@ -29,7 +33,12 @@ function linesOf({ subject, fulfilment }: Props): Todo[] {
 
 /** A subject with the actions that the rest of the page does not offer. */
 function Row({ children, ...props }: Props & { children: ReactNode }): ReactNode {
-  const { actions, more } = choicesBeside(props.subject, linesOf(props));
+  const { actions: all, more } = choicesBeside(props.subject, linesOf(props));
+  const isOnItsWay = nextSteps(props.fulfilment).some(
+    ({ bookingId, transfer }) => bookingId === props.subject.bookingId && awaitsReceipt(transfer),
+  );
+  const actions = all.filter((action) => !(isOnItsWay && INSPECTION.includes(action)));
+
   return (
     <div className={actions.length === 0 ? 'story-row menu-only' : 'story-row'}>
       <div className="subject">{children}</div>
