@@ -2,6 +2,7 @@
 
 use crate::args::Args;
 use crate::report::Results;
+use crate::solver_thread::detached;
 use crate::stage::Stage;
 use crate::targets;
 use anyhow::Context as _;
@@ -38,9 +39,8 @@ pub(crate) async fn run(args: &Args, rate: u32, results: &mut Results) -> anyhow
         seed: args.seed,
         ..solver::Options::default()
     };
-    let offline = crate::detached(move || solver::solve(&instance, &options, |_| {}))
-        .await?
-        .context("solving the export")?;
+    let offline =
+        detached(move || solver::solve(&instance, &options, |_| {})).await?.context("solving the export")?;
     let live_fen = export.summary.cost_fen;
     results.note(format!(
         "{} operations after {} s at {rate} orders per second: live cost {}; after {} s offline {}, gap {}",

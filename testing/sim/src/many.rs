@@ -1,7 +1,8 @@
 //! Seed sweeps: each seed runs in its own process, several in parallel.
 
+use crate::args::Arguments;
 use crate::bug::Bug;
-use crate::{Arguments, NOT_ENDED};
+use crate::exit::TIMED_OUT;
 use std::process::{Command, ExitCode};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
@@ -60,7 +61,7 @@ pub fn run(arguments: &Arguments) -> ExitCode {
     let count = |number: &AtomicU64| number.load(Ordering::Relaxed);
     let (ran, otherwise, violated) = (count(&tally.ran), count(&tally.otherwise), count(&tally.violated));
     // What a run without a violation comes to, where it should have none, and where it should.
-    let (clean, missed) = if otherwise > 0 { (NOT_ENDED, NOT_ENDED) } else { (0, 1) };
+    let (clean, missed) = if otherwise > 0 { (TIMED_OUT, TIMED_OUT) } else { (0, 1) };
     let Some(bug) = arguments.bug else {
         let is_same = tally.is_same_again(arguments.from);
         let (took, calls, failed) = (began.elapsed().as_secs(), count(&tally.calls), violated + otherwise);
