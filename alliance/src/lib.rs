@@ -1,7 +1,8 @@
-//! The replicated state machine: what the alliance has, what it has promised, and the plan.
+//! The replicated state machine: the alliance's machines, bookings, plan and ledger.
 //!
-//! The crate is pure: no clock, randomness, floats, async or I/O. Time arrives with each entry and every map is ordered, so
-//! two nodes with the same log have the same [`State::hash`]. [`State::apply`] is the only way to change the state.
+//! The crate is pure: no clock, randomness, floats, async or I/O. Time arrives with each entry and every map
+//! is ordered, so two nodes with the same log have the same [`State::hash`]. [`State::apply`] is the only way
+//! to change the state.
 //!
 //! The subjects form layers, lowest first. Each uses only its own layer and those before it.
 //!
@@ -16,24 +17,25 @@
 //! | 1 | `shopfloor` | progress reports, usage totals, offline plants, remote operation |
 //! | 2 | `ledger` | charges, payments, disputes, month end, the records of the audit log |
 //! | 3 | `people` | people who sign in, buyer companies, tokens |
-//! | 4 | `fulfilment` | jobs, transfers, quality, to-do lists, timelines, companies' settings |
+//! | 4 | `fulfilment` | jobs, transfers, quality, to-do lists, timelines, event feeds, companies' settings |
 //! | 5 | `parts` | buyers' part libraries; enquiries to plants for a route and times |
 //! | 6 | `learning` | actual against stated times; the histories of promises, plans and demand |
 //! | 7 | `own` | members' own orders, and their times around the pool's work |
-//! | 8 | `documents` | import mappings, order lists and quotations |
+//! | 8 | `documents` | import mappings, order lists, purchases and quotations |
 //! | 9 | `notifications` | the outbox for webhooks |
 //! | 10 | `changelog` | audit records of who changed what |
 //! | 11 | `replication` | applying entries, the state hash, upgrades, restores, idempotency records |
 //!
-//! The six subjects of layer 1 edit one plan, and call each other. Three modules are shared by all layers above `base`:
-//! `state` holds, snapshots and rolls back the tables, `command` defines entries and replies, and `hooks` has the only calls
-//! to a higher layer. Start reading at `replication/apply.rs`.
+//! The six subjects of layer 1 edit one plan, and call each other. Three modules are shared by all layers
+//! above `base`: `state` holds, snapshots and rolls back the tables, `command` defines entries and replies,
+//! and `hooks` has the only calls to a higher layer. Start reading at `replication/apply.rs`.
 //!
-//! A subject's tables are private to it. A file that defines stored types does not know [`State`]; the rules that use those
-//! types are in `NAME/rules.rs`, or in a file of their own. Public paths are flat, as in `millpool_alliance::order`, but
-//! code in this crate names the subject: `crate::orders::order`.
+//! A subject's tables are private to it. A file that defines stored types does not know [`State`]; the rules
+//! that use those types are in `NAME/rules.rs`, or in a file of their own. Public paths are flat, as in
+//! `millpool_alliance::order`, but code in this crate names the subject: `crate::orders::order`.
 //!
-//! The crate imports only `millpool-messages`, and shares no scheduling code with the solver. A plan is a claim; `apply` checks it.
+//! The crate imports only `millpool-messages`, and shares no scheduling code with the solver. So `apply` is
+//! an independent check of every plan.
 
 #![allow(clippy::result_large_err, reason = "a refusal says why in full, and is the exception")]
 

@@ -4,7 +4,7 @@
 //! so that tests run it in-process; [`client::Client`] is for programs.
 //!
 //! - [`client`]: the coordinators' public API for Rust programs: retries, failover, watches, errors.
-//! - [`args`]: the command line; [`connection`]: which cluster and as whom.
+//! - [`args`]: the command line; [`connection`]: the cluster's addresses and the credentials.
 //! - [`commands`]: one file per command or group of commands.
 //! - [`order`]: an order from flags or a file; [`route`]: its steps.
 //! - [`parse`] and [`display`]: parsing and formatting of quantities and times.
@@ -13,8 +13,8 @@
 //! - [`verify`]: offline verification of an exported statement.
 //! - [`output`]: tables, sentences, JSON, colour; [`failure`]: errors and exit codes.
 //!
-//! **Invariant:** nothing here knows the solver, the replicated state or any other crate than the
-//! API: what the command can do, any client can.
+//! **Invariant:** this crate uses neither the solver nor the replicated state. It reaches a cluster only
+//! through the public API, so any client can do what the command does.
 
 pub mod args;
 pub mod client;

@@ -5,6 +5,8 @@
 //!   mtconnect ─┐                                                        ▲
 //!   opcua     ─┤                                                        │
 //!   sparkplug ─┤                                                        │
+//!   modbus    ─┤                                                        │
+//!   s7, http  ─┤                                                        │
 //!   manual    ─┤                                                        │
 //!   simulated ─┼─ ─ events ──────► outbox (disk) ─► session ── Attach ──┘
 //!              └◄──── dispatch list (disk) ◄───────────┘
@@ -12,19 +14,20 @@
 //!
 //! | Crate, after `millpool-agent-` | Contents |
 //! |---|---|
-//! | `core` | The `Protocol` trait, event derivation, outbox, dispatch list, samples, health, operating-system calls |
+//! | `core` | The `Protocol` trait, events, outbox, dispatch list, samples, health, operating-system calls |
 //! | `mtconnect`, `opcua`, `mqtt`, `modbus`, `s7`, `http`, `simulator` | One protocol each |
 //! | `remote` | Remote operation: guard, consent and quarantine |
 //! | `runtime` | Configuration, protocol registry, coordinator session and console |
 //!
-//! This library keeps the released paths and types. They cannot gain fields or variants, so later settings and protocols
-//! are available through `millpool_agent_runtime` only.
+//! This library keeps the released paths and types. They cannot gain fields or variants, so later settings
+//! and protocols are available through `millpool_agent_runtime` only.
 //!
-//! **Invariant:** adapters and the session never communicate directly. Events go through the outbox and work through the
-//! dispatch list, both on disk first. So a disconnection or a restart of either side delays events but does not change them.
+//! **Invariant:** adapters and the session never communicate directly. Events go through the outbox and work
+//! through the dispatch list, both on disk first. So a disconnection or a restart of either side delays
+//! events but does not change them.
 //!
-//! **Invariant:** an adapter's state is a checkpoint in the outbox, written in the same frame as the events that led to it.
-//! No other file holds a machine's state.
+//! **Invariant:** an adapter's state is a checkpoint in the outbox, written in the same frame as the events
+//! that led to it. No other file holds a machine's state.
 
 pub mod agent;
 pub mod config;

@@ -1,13 +1,17 @@
-//! The coordinator, `millpool-scheduler`. This crate gathers the nested ones, lowest layer first:
+//! The coordinator: one node of the Raft cluster that quotes, books and plans an alliance's work.
+//!
+//! This crate builds `millpool-scheduler`, and re-exports the crates in its folder. Lowest layer first:
 //!
 //! | Crate | Subject | Modules |
 //! |---|---|---|
-//! | `consensus` | the replicated log | [`consensus`] |
-//! | `store` | the state machine on the log, and its protobuf mapping | [`replica`], [`wire`], [`records`], [`clock`] |
+//! | `consensus` | the Raft log | [`consensus`] |
+//! | `store` | the state machine on the log | [`replica`], [`wire`], [`records`], [`clock`] |
 //! | `planner` | quotes, bookings, repair and optimisation | [`planner`], [`upgrade`] |
 //! | `service` | the table of operations and its handlers | [`api`], [`drawings`], [`watch`], [`today`] |
 //! | `http` | the web listener | |
-//! | `server` | settings, start-up and recovery | [`config`], [`serve`], [`metrics`], [`recovery`] |
+//! | `server` | settings, startup and recovery | [`config`], [`serve`], [`metrics`], [`recovery`] |
+//!
+//! ARCHITECTURE.md follows one booking through them.
 
 pub use millpool_scheduler_consensus as consensus;
 pub use millpool_scheduler_planner as planner;

@@ -1,7 +1,8 @@
-//! The agent's core: what every protocol shares.
+//! The parts of the plant agent that all protocols share.
 //!
-//! A [`protocol::Protocol`] reads machines, and [`mod@derive`] derives events from what it reads. The [`context`] stores them in
-//! the [`outbox`], with a checkpoint. An adapter knows nothing of the coordinator, and the session nothing of machines.
+//! A [`protocol::Protocol`] reads machines, and [`mod@derive`] derives events from what it reads. The
+//! [`context`] stores them in the [`outbox`], with a checkpoint. An adapter knows nothing of the coordinator,
+//! and the session nothing of machines.
 
 pub mod clock;
 pub mod command;

@@ -1,7 +1,7 @@
 //! Read-only Modbus adapter: Modbus TCP, and RTU frames over TCP for serial device servers.
 //!
-//! Machines with the same address share one connection, because many devices accept only one. Only function codes 1 to 4
-//! are ever sent.
+//! Machines with the same address share one connection, because many devices accept only one. Only function
+//! codes 1 to 4 are ever sent.
 
 mod connection;
 mod options;

@@ -5,15 +5,15 @@
 //! - [`json`] selects fields of gateways' payloads.
 //! - [`signals`] and [`watch`] derive states and events.
 //!
-//! [`run`] serves all machines behind one broker over one connection. It requests a rebirth from each edge node, because
-//! births are not retained. After missed messages, a machine has [`PATIENCE`] for a birth before its state becomes
-//! unknown. The missed time is a gap.
+//! [`run`] serves all machines behind one broker over one connection. It requests a rebirth from each edge
+//! node, because births are not retained. After missed messages, a machine has [`PATIENCE`] for a birth
+//! before its state becomes unknown. The missed time is a gap.
 //!
-//! Retained messages may be of any age, so they need [`Gateway::retained`]. The agent is not a primary host, and neither
-//! publishes nor needs a STATE.
+//! Retained messages may be of any age, so they need [`Gateway::retained`]. The agent is not a primary host,
+//! and neither publishes nor needs a STATE.
 //!
-//! **Nothing is written to a machine.** All that is ever published here is the request for a rebirth, to the edge
-//! node (NCMD, `Node Control/Rebirth`). What a plant has published of itself is [`crate::publish`]'s.
+//! **Nothing is written to a machine.** The adapter publishes only the rebirth request to an edge node (NCMD,
+//! `Node Control/Rebirth`). Publishing the plant's own data is a separate feature, in [`crate::publish`].
 
 pub mod broker;
 pub mod broker_settings;

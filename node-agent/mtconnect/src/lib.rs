@@ -5,9 +5,9 @@
 //! - [`endpoint`] handles HTTP, TLS and basic authentication.
 //! - [`watch`] derives events from documents.
 //!
-//! [`run`] probes, and resumes the stream at the checkpoint. If it cannot (`OUT_OF_RANGE`, or another instance), it reads
-//! the current values and records a gap. The machine is lost after two heartbeats of silence; shorter outages are not
-//! reported.
+//! [`run`] probes, and resumes the stream at the checkpoint. If it cannot (`OUT_OF_RANGE`, or another
+//! instance), it reads the current values and records a gap. The machine is lost after two heartbeats of
+//! silence; shorter outages are not reported.
 
 mod client;
 mod counter;

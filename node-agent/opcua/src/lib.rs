@@ -5,9 +5,9 @@
 //! - [`jobs`] and [`operate`] execute remote commands through ISA-95 job control.
 //! - [`signals`] and [`watch`] derive states and events.
 //!
-//! [`run`] serves all machines of one server over one session, because many controls allow only one. After a short outage
-//! it reactivates the session and reads the queued values. After a longer one, a server restart or three missed
-//! keep-alives, it repeats discovery and records a gap.
+//! [`run`] serves all machines of one server over one session, because many controls allow only one. After a
+//! short outage it reactivates the session and reads the queued values. After a longer one, a server restart
+//! or three missed keep-alives, it repeats discovery and records a gap.
 //!
 //! Unknown structures stay undecoded, so they cannot break the connection.
 

@@ -2,21 +2,24 @@
 //!
 //! The coordinator records a buyer's command and forwards it. Three checks follow, and each can only refuse:
 //!
-//! 1. [`guard`]: the session is the latest, open and within its window; the command is fresh, new and for dispatched work.
-//!    The decision is persisted first, so no command runs twice, even across restarts.
-//! 2. [`consent`]: the plant allows machine motion, through a person for a limited time or through a standing rule.
-//! 3. [`interlock`]: fresh telemetry shows that the machine is ready. The adapter reads it and calls at once or not at all.
+//! 1. [`guard`]: the session is the latest, open and within its window; the command is fresh, new and for
+//!    dispatched work. The decision is persisted first, so no command runs twice, even across restarts.
+//! 2. [`consent`]: the plant allows machine motion, through a person for a limited time or through a standing
+//!    rule.
+//! 3. [`interlock`]: fresh telemetry shows that the machine is ready. The adapter reads it and calls at once
+//!    or not at all.
 //!
 //! A command that waited behind a slow control is checked again before the call ([`permit`]).
 //!
-//! Programs are fetched after admission, verified by SHA-256 and held in [`quarantine`] until the plant releases them. A
-//! job's [`program`] is verified again before it starts.
+//! Programs are fetched after admission, verified by SHA-256 and held in [`quarantine`] until the plant
+//! releases them. A job's [`program`] is verified again before it starts.
 //!
-//! [`run`] connects these and reports each outcome as an event. When the connection or session ends, or the agent stops,
-//! unused start permissions are revoked; a running cut continues. Finished remote jobs are cleared from the machine.
+//! [`run`] connects these and reports each outcome as an event. When the connection or session ends, or the
+//! agent stops, unused start permissions are revoked; a running cut continues. Finished remote jobs are
+//! cleared from the machine.
 //!
-//! **A command's age** does not depend on synchronised clocks. Each command echoes the agent's last heartbeat that the
-//! coordinator received ([`CommandRequest::sent`]), and cannot be older than that.
+//! **A command's age** does not depend on synchronised clocks. Each command echoes the agent's last heartbeat
+//! that the coordinator received ([`CommandRequest::sent`]), and cannot be older than that.
 //!
 //! **Safety functions stay in the machine.** Nothing here may be used in their place.
 

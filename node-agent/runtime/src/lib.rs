@@ -1,4 +1,7 @@
-//! The running agent: configuration, the registry of [`protocols`], the coordinator [`session`] and the [`console`].
+//! The running plant agent. Start at [`process`], which starts and stops one [`agent`] for each plant.
+//!
+//! An agent reads its machines through the [`protocols`] that its [`config`] names. Its [`session`] sends
+//! their events to a coordinator and receives the dispatch list, which operators see in the [`console`].
 
 pub mod agent;
 pub mod checkpoint;

@@ -1,14 +1,15 @@
 //! Simulated adapter: a machine that follows its dispatch list, for demos and tests.
 //!
-//! [`Machine`] is pure: given its items and the time, it returns the events so far. Breakdowns, overruns and scrap depend
-//! only on the seed, machine, booking, operation and attempt, so the same list gives the same history across restarts. An
-//! operation starts on time or when the machine is free, and ends as planned plus any delay. Energy comes from the
-//! configured power model and is reported as modelled.
+//! [`Machine`] is pure: given its items and the time, it returns the events so far. Breakdowns, overruns and
+//! scrap depend only on the seed, machine, booking, operation and attempt, so the same list gives the same
+//! history across restarts. An operation starts on time or when the machine is free, and ends as planned plus
+//! any delay. Energy comes from the configured power model and is reported as modelled.
 //!
-//! With `like`, its cuts, pauses and drop-outs follow a [`recorded`] machine. Operation times and results stay the same.
+//! With `like`, its cuts, pauses and drop-outs follow a [`recorded`] machine. Operation times and results
+//! stay the same.
 //!
-//! [`run`] drives a machine by the plant's clock, and puts what happens into the outbox together with the
-//! machine's memory, so that a restart continues where the machine stood.
+//! [`run`] drives a machine by the plant's clock, and stores its events in the outbox with a checkpoint, so
+//! that it resumes after a restart.
 
 mod changeover;
 mod control;

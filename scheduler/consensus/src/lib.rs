@@ -1,18 +1,20 @@
-//! The replicated log: a majority of coordinators agrees on it, and every node applies it in the same order.
+//! The Raft log: a majority of coordinators agrees on it, and every node applies it in the same order.
 //!
-//! This is the only crate that knows openraft, and it knows nothing of the business: a [`StateMachine`] goes in and a
-//! [`Handle`] comes out. The path of a proposal:
+//! This is the only crate that knows openraft, and it knows nothing of the business: a [`StateMachine`] goes
+//! in and a [`Handle`] comes out. The path of a proposal:
 //!
 //! - `handle`: [`Handle::submit`] passes it to the leader's Raft core, in the caller's order.
 //! - `log`: it is appended and fsynced in a group; [`disk`] is the storage.
-//! - `network`, `service`: followers receive it, do the same and respond. `coalesce` batches commit-index updates.
+//! - `network`, `service`: followers receive it, do the same and respond. `coalesce` batches commit-index
+//!   updates.
 //! - `machine`: once a majority has it, each node applies it, publishes the state and notifies subscribers.
 //! - `snapshot`, `backup`: the state is written out, and the log before it is purged.
-//! - [`archive`]: what the state has moved to disk, which travels with snapshots and backups.
+//! - [`archive`]: files that the state has moved to disk travel with snapshots and backups.
 //! - `hash_check`: nodes compare their state hashes periodically. `read_index` serves linearizable reads.
 //!
-//! Invariants: a proposal is acknowledged only after a majority has fsynced it. A node stops when an fsync fails or an entry
-//! cannot be decoded. Nothing of openraft's own encoding reaches a disk or the network (`format`).
+//! Invariants: a proposal is acknowledged only after a majority has fsynced it. A node stops when an fsync
+//! fails or an entry cannot be decoded. Nothing of openraft's own encoding reaches a disk or the network
+//! (`format`).
 
 pub mod archive;
 mod backup;

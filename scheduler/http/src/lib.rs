@@ -1,7 +1,7 @@
 //! The web listener: the API as JSON, sign-in, drawings, spreadsheets and the web app's files.
 //!
-//! RPCs are translated and passed to the gRPC services in this process, so they obey the same table of operations, access rules
-//! and limits. A session cookie holds a bearer token like any other.
+//! RPCs are translated and passed to the gRPC services in this process, so they obey the same table of
+//! operations, access rules and limits. A session cookie holds a bearer token like any other.
 
 mod api_download;
 mod assets;

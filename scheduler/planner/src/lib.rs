@@ -1,21 +1,22 @@
 //! The planner: every write passes through it on its way to the log, and it computes quotes.
 //!
-//! It keeps a **live** state, which is the applied state plus the entries in flight, so that concurrent bookings seldom
-//! conflict. A booking is placed on the solver's model of that state, applied to it, and submitted. The live state refuses what
-//! the log would refuse, but the log decides: if it refuses the placement, the booking is placed again within its terms.
+//! It keeps a **live** state, which is the applied state plus the entries in flight, so that concurrent
+//! bookings seldom conflict. A booking is placed on the solver's model of that state, applied to it, and
+//! submitted. The live state refuses what the log would refuse, but the log decides: if it refuses the
+//! placement, the booking is placed again within its terms.
 //!
 //! | Folder | Content |
 //! |---|---|
 //! | `requests` | The request loop, its queues and its live state |
 //! | [`pool`] | The solver's model of the state, which it reads through `view` |
 //! | `search` | The one search for lots, moves and overtime |
-//! | `orders`, [`list`] | Its callers: quotes, bookings, amendments and remakes, and many orders as one problem |
-//! | [`repair`] | Queues that slip, and its caller for displaced work |
+//! | `orders`, [`list`] | Quotes, bookings, amendments, remakes and order lists, which call the search |
+//! | [`repair`] | Rescheduling after delays and breakdowns |
 //! | [`optimise`], `own` | Better plans for open pool work, and for members' own orders |
 //! | [`notes`], [`explain`] | Messages for the buyer |
-//! | `released` | The paths of earlier releases |
+//! | `released` | Public items kept for compatibility |
 //!
-//! Architecture invariant: only this crate knows both the alliance's types and the solver's.
+//! **Invariant:** only this crate knows both the alliance's types and the solver's.
 
 pub mod explain;
 pub mod list;

@@ -1,5 +1,11 @@
-//! A coordinator process: its settings ([`config`]), start-up and listeners ([`serve`]), [`metrics`], and [`recovery`] from a
-//! backup.
+//! A coordinator process. Start at [`serve`], which starts and stops a node.
+//!
+//! - [`config`] reads the flags, the environment and the settings file.
+//! - [`init`] writes the settings and certificates of a new cluster.
+//! - [`backups`] takes scheduled backups, and [`recovery`] restores a cluster from one.
+//! - [`metrics`] defines the metrics.
+//!
+//! The private modules connect a node to other systems: TLS and ACME, file stores, email and webhooks.
 
 mod acme;
 pub mod backups;

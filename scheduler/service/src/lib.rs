@@ -1,4 +1,10 @@
-//! The public API of a coordinator, whatever the transport. Start at `api/operations.rs`, the table of operations.
+//! The public API of a coordinator, for both gRPC and HTTP.
+//!
+//! Start at `api/operations.rs`. Its table gives each RPC the roles that may call it, the node that runs it,
+//! and its handler. A handler reads the applied state, or passes a write to the planner.
+//!
+//! [`api`] has the handlers and access control. [`drawings`] stores uploaded files, which stay out of the
+//! log.
 
 pub mod api;
 #[doc(hidden)]

@@ -1,5 +1,5 @@
-//! Size-limited reading of user-supplied files: settings, certificates, keys, tokens and orders. The limit, [`BYTES_MAX`], is
-//! enforced while reading, because a pipe has no length and a device may have no end.
+//! Size-limited reading of user-supplied files: settings, certificates, keys, tokens and orders. The limit,
+//! [`BYTES_MAX`], is enforced while reading, because a pipe has no length and a device may have no end.
 
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};

@@ -1,4 +1,5 @@
-//! Renders messages from the Fluent catalogues in `en` and `zh-CN`, which the web app reads too. README.md has their rules.
+//! Renders messages from the Fluent catalogues in `en` and `zh-CN`, which the web app reads too. README.md
+//! has their rules.
 
 #[cfg(test)]
 mod coverage;

@@ -1,8 +1,8 @@
-//! Metrics export to Prometheus and, optionally, to an OpenTelemetry collector ([`otlp`]). Both receive the same data. Each
-//! program defines its metrics in a table of [`Metric`]s.
+//! Metrics export to Prometheus and, optionally, to an OpenTelemetry collector ([`otlp`]). Both receive the
+//! same data. Each program defines its metrics in a table of [`Metric`]s.
 //!
-//! [`install`] begins to count for the whole process; [`Shown::begin`] keeps it going, and [`Showing::end`] tells the
-//! collector the last of it.
+//! [`install`] sets the process's recorder. [`Shown::begin`] starts the periodic export, and [`Showing::end`]
+//! sends the final values to the collector.
 
 mod counted;
 pub mod otlp;

@@ -1,6 +1,7 @@
-//! What a part's files say about an order: [`nc`] estimates a program's cycle time, and [`step`] measures a model.
+//! Analyses a part's files: [`nc`] estimates an NC program's cycle time, and [`step`] measures a STEP model.
 //!
-//! The CLI calls both directly. A coordinator runs them in a [`worker`] process.
+//! The CLI calls both directly. A coordinator runs them in a [`worker`] process, because a thread can be
+//! neither killed nor limited in memory.
 
 mod cgroup;
 mod input;

@@ -1,17 +1,17 @@
-//! Spreadsheets in and out, and the parsers for values that people type.
+//! Reads and writes spreadsheets, and parses the values that people type.
 //!
 //! The crate does no I/O: the bytes of a file go in, and API messages or a list of [`Problem`]s come out.
 //!
 //! - [`values`] and [`text`]: single values and text encodings, shared with flags and order files.
 //! - [`Workbook`]: the cells of an xlsx, xls or CSV file.
-//! - [`machines`], [`calendar`] and [`orders`]: one reader for each kind of table.
-//! - [`Mapping`] and [`Review`]: what a reader does not fully understand is a [`Decision`] for the user.
+//! - [`machines`], [`calendar`], [`orders`] and [`own`]: one reader for each kind of table.
+//! - [`Mapping`] and [`Review`]: an ambiguous column or value becomes a [`Decision`] for the user.
 //! - [`booked`]: whether an order of a table is booked already.
 //! - [`export`], [`templates`] and [`write`](mod@write): tables for people to open.
 //! - [`billing`]: statements, the settlement list and the journal.
 //!
-//! **Invariant:** a reader returns either every row of a table or every problem in it, never a part of the rows,
-//! unless the user chooses to leave out the [`Faulty`] orders.
+//! **Invariant:** a reader returns either every row of a table or every problem in it, never a part of the
+//! rows, unless the user chooses to leave out the [`Faulty`] orders.
 
 pub mod billing;
 pub mod booked;
