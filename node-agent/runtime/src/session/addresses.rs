@@ -3,6 +3,7 @@
 //! Attempts alternate between the two, starting with a configured address, so neither a replaced node nor an address that the
 //! plant cannot reach delays the other kind for long. A learned address is good only for the cluster that named it, and only
 //! while the configured addresses stay as they were. The file is a cache: an agent that cannot read it learns again.
+//! A configured address decides which cluster the agent serves.
 
 use millpool_agent_core::environment::Environment;
 use millpool_agent_core::{os, versioned};
