@@ -3,12 +3,14 @@
 //! - `series` and `history` define the stored types, and `tables` holds them.
 //! - `observe` takes samples from finished operations, and `estimate` turns them into longer planned times for new orders.
 //! - `record` keeps the histories, and `risks` what adaptive reserves learn.
+//! - `indication` estimates prices from blanks, and questions typed times.
 //!
 //! An order's ratios are frozen when it is booked, so new samples never invalidate the plan. Prices use stated times only.
 //! Every constant here affects the state, and so belongs to a storage format.
 
 mod estimate;
 mod history;
+pub mod indication;
 mod observe;
 mod record;
 pub mod risks;

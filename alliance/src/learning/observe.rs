@@ -4,7 +4,7 @@ use super::series::{ONE, Sample, Series, SeriesKind, midmean, ratio};
 use crate::base::id::BookingId;
 use crate::base::window::TICK_S;
 use crate::ledger::Source;
-use crate::orders::booking::Booking;
+use crate::orders::booking::{Booking, Progress};
 use crate::orders::price;
 use crate::shopfloor::reports::CountSource;
 use crate::state::State;
@@ -64,17 +64,26 @@ impl State {
     }
 
     /// An operation against its stated time; None unless it is finished and its time says how long the work takes.
-    fn sample(&self, lot: &Booking, k: usize) -> Option<Sample> {
+    pub(super) fn sample(&self, lot: &Booking, k: usize) -> Option<Sample> {
         let (step, stated, operation) = (&lot.steps[k], &lot.order.route[k], k as u32);
         let (place, usage) = (step.place.as_ref()?, self.work(lot.id, operation)?.usage?);
         let machine = &self.stations().get(&place.machine)?.machine;
         let (pieces, actual_s) =
             (lot.pieces_for(operation), usage.setup_s + usage.run_s - place.changeover_s);
-        let is_timed = matches!(usage.source, Source::Measured | Source::Manual | Source::Corrected);
+        let Progress::Finished { started_at, finished_at, measured_s, .. } = step.progress else {
+            return None;
+        };
+        let is_timed = match usage.source {
+            // The minimum that is paid for a shorter time is no measurement.
+            Source::Manual if self.has_lines(lot.id) => {
+                usage.setup_s + usage.run_s <= measured_s.max(finished_at - started_at)
+            }
+            Source::Measured | Source::Manual | Source::Corrected => true,
+            Source::Planned | Source::Interrupted => false,
+        };
         let waited_for_approval = k + 1 == lot.steps.len()
             && lot.order.options.as_ref().is_some_and(|options| options.first_article);
         if lot.order.is_slot()
-            || !step.is_finished()
             || !is_timed
             || self.count_source(lot, operation) == CountSource::Assumed
             || waited_for_approval

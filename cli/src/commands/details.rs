@@ -1,7 +1,7 @@
 //! Order details: the flags for drawings, contact, delivery address and note, their validation and their display.
 
 use crate::client::Client;
-use crate::client::drawings::DRAWING_BYTES_MAX;
+use crate::client::drawings::{DRAWING_BYTES_MAX, sha256};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, printable};
@@ -176,6 +176,21 @@ impl<'a> DrawingFiles<'a> {
             order.details.get_or_insert_default().drawings = self.store(client).await?;
         }
         Ok(())
+    }
+
+    /// The order as it will be after [`Self::upload`], for a quote. Nothing is uploaded.
+    pub(super) fn named_in(&self, mut order: Order) -> Result<Order, Failure> {
+        let mut drawings = Vec::new();
+        for (path, name) in &self.files {
+            let content = read(path).map_err(|why| invalid(self.flag, path, why))?;
+            let bytes = content.len() as u64;
+            drawings.push(Drawing { sha256: sha256(&content), name: (*name).to_owned(), bytes });
+        }
+
+        if !drawings.is_empty() {
+            order.details.get_or_insert_default().drawings = drawings;
+        }
+        Ok(order)
     }
 
     /// Uploads the files.

@@ -47,9 +47,8 @@ pub async fn run(args: &QuoteArgs, context: &mut Context<'_>) -> Result<(), Fail
         super::parts::new_order(&args.order, &args.order_details, &context.output.clock, context).await?;
     args.order_details.apply(&mut order)?;
     let drawings = &args.order_details.drawings;
-    DrawingFiles::check(drawings)?;
-    let quote =
-        context.client()?.quote(QuoteRequest { order: Some(order.clone()), consistency: None }).await?;
+    let quoted = DrawingFiles::check(drawings)?.named_in(order.clone())?;
+    let quote = context.client()?.quote(QuoteRequest { order: Some(quoted), consistency: None }).await?;
     let wanted = display::supplies(order.supplies, None);
     if !wanted.is_empty() && quote.options.first().is_some_and(|option| included(&order, option).is_empty()) {
         context.output.notice(format!("warning: these prices include no {}.", wanted.join(" or ")))?;

@@ -5,10 +5,11 @@ import type { Note } from '../gen/millpool/v1/booking_pb';
 import { type Translate, useT } from '../i18n';
 import { useServerText } from '../i18n/server';
 
-/** Notes about the chosen plants and what they supply, which the buyer must see again before booking. */
-export const PLANT_NOTES = ['PLANT_INCOMPLETE', 'DELIVERY_AREA', 'MASS_UNUSUAL'];
+/** Notes about the chosen plants and what they supply or review, which the buyer must see again before booking. */
+export const PLANT_NOTES = ['PLANT_INCOMPLETE', 'DELIVERY_AREA', 'MASS_UNUSUAL', 'TIMES_BELOW_ESTIMATE'];
 /** Notes that pages replace: `Scope` says what is included, and estimated carbon is not shown. */
 export const REPLACED_NOTES = ['SCOPE', 'CARBON_ESTIMATED'];
+const WARNINGS = ['LATE', 'TIMES_TOO_SHORT', 'TIMES_BELOW_ESTIMATE', 'PLANT_INCOMPLETE', 'MASS_UNUSUAL'];
 
 /** Every quote at such a plant has this note, and the first page cannot afford the server's catalogue for it. */
 function incompleteText(typedText: Note['typedText'], t: Translate): string | undefined {
@@ -30,7 +31,7 @@ export function Notes({ notes }: { notes: Note[] }): ReactNode {
       key={text}
       role="note"
       showIcon
-      type={['LATE', 'TIMES_TOO_SHORT', 'PLANT_INCOMPLETE', 'MASS_UNUSUAL'].includes(code) ? 'warning' : 'info'}
+      type={WARNINGS.includes(code) ? 'warning' : 'info'}
       title={incompleteText(typedText, t) ?? server.text(text, typedText)}
     />
   ));

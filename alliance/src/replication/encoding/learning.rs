@@ -1,6 +1,7 @@
 //! The encoding of the learning types. The order of fields and the numbers are part of the storage formats.
 
 use crate::base::encoding::encode;
+use crate::learning::indication::{ConfirmedPrice, IndicatedPart, MeasuredLot, PriceFactor};
 use crate::learning::risks::{Outages, PoolRisks};
 use crate::learning::*;
 
@@ -15,3 +16,7 @@ encode! { struct MemberHours { day, member, class, outcome, requirement, operati
 encode! { struct ReviewCursor { reports, since, last_booking, held } }
 encode! { struct PoolRisks { since, machines, outages, outage_s, samples, overruns_permille, correction_ppm } }
 encode! { struct Outages { machine, windows } }
+encode! { struct IndicatedPart { key, estimated_ms, answer, measured, is_counted, updated_at } }
+encode! { struct ConfirmedPrice { booking, buyer, member, formula_fen, indicated_fen, fen, piece_ms } }
+encode! { struct MeasuredLot { lot, plant, piece_ms } }
+encode! { struct PriceFactor { permille } }

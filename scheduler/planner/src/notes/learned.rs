@@ -4,6 +4,7 @@ use crate::failure::Failure;
 use crate::notes::{Note, advised};
 use crate::view::View;
 use millpool_alliance::learning::SeriesKind;
+use millpool_alliance::learning::indication::ShortTimes;
 use millpool_alliance::{Order, PrincipalId, Reason, State};
 use millpool_messages::msg;
 
@@ -15,6 +16,45 @@ const OPERATIONS_MIN: usize = 3;
 /// The notes for a new order. Their figures come from the buyer's own work only.
 pub fn learned_notes(state: &State, buyer: &PrincipalId, order: &Order) -> Vec<Note> {
     let state = View::of(state);
+    short_times_note(state, buyer, order).into_iter().chain(overrun_notes(state, buyer, order)).collect()
+}
+
+/// Warns of times that are far below what the order's blank suggests.
+fn short_times_note(state: View<'_>, buyer: &PrincipalId, order: &Order) -> Option<Note> {
+    let times = state.short_times(buyer, order)?;
+    let warning = msg!(
+        "note-times-below-estimate",
+        "You entered {stated_s} s a piece, but a part of this size takes roughly {minutes} min from solid. Check the times, or \
+         ask plants for theirs.",
+        stated_s = times.stated_s(),
+        minutes = times.estimated_minutes()
+    );
+
+    let text = match state.policy().fulfilment {
+        Some(_) => msg!(
+            "note-times-reviewed",
+            "{warning} With these times the plant reviews the job, and may decline it or ask for more.",
+            warning
+        ),
+        None => warning,
+    };
+    Some(Note::new("TIMES_BELOW_ESTIMATE", text))
+}
+
+/// Why a job with such times waits for its plant.
+#[doc(hidden)]
+pub fn of_review(times: ShortTimes) -> Note {
+    let text = msg!(
+        "note-review-short-times",
+        "The times need the plant's review: the whole route has {stated_s} s a piece, but a part of this size takes roughly \
+         {minutes} min from solid.",
+        stated_s = times.stated_s(),
+        minutes = times.estimated_minutes()
+    );
+    Note::new("TIMES_BELOW_ESTIMATE", text)
+}
+
+fn overrun_notes(state: View<'_>, buyer: &PrincipalId, order: &Order) -> Vec<Note> {
     let overrun =
         |permille: i64| Some((permille - 995) / 10).filter(|percent| *percent >= OVERRUN_MIN_PERCENT);
     let of_part = |k: usize| {
@@ -62,7 +102,7 @@ pub fn with_learned_note(state: &State, buyer: &PrincipalId, order: &Order, fail
         Failure::Refused(refusal)
             if matches!(refusal.reason, Reason::NoCapacity | Reason::LaterThanTerms) =>
         {
-            Failure::Refused(advised(refusal, learned_notes(state, buyer, order).first()))
+            Failure::Refused(advised(refusal, overrun_notes(View::of(state), buyer, order).first()))
         }
         other => other,
     }
