@@ -1,12 +1,27 @@
-import { defineConfig } from 'vite';
+import { defineConfig, type Plugin } from 'vite';
 import manifest from './package.json' with { type: 'json' };
 import { manual } from './scripts/manual.ts';
 
 // `npm run dev` passes everything but the pages to a coordinator's web listener.
 const coordinator = process.env.MILLPOOL_WEB_URL ?? 'http://127.0.0.1:7480';
 
+/** Ant Design's inputs need only the form library's context. Its index would add 13 KB to pages that have no form. */
+function formContextOnly(): Plugin {
+  return {
+    name: 'form-context-only',
+    apply: 'build',
+    enforce: 'pre',
+    resolveId: {
+      filter: { id: /^@rc-component\/form$/ },
+      handler(id, importer) {
+        return importer?.endsWith('/antd/es/form/context.js') ? this.resolve(`${id}/es/FormContext`, importer) : null;
+      },
+    },
+  };
+}
+
 export default defineConfig({
-  plugins: [manual()],
+  plugins: [manual(), formContextOnly()],
   worker: { format: 'es' },
   build: {
     target: manifest.browserslist.map((browser) => browser.replace(' ', '')),
@@ -21,7 +36,7 @@ export default defineConfig({
           // Left to itself, the bundler serves the buyer's first pages as 50 files, each with its own headers and compression.
           groups: [
             { name: 'shell', tags: ['$initial'], priority: 1 },
-            { name: 'common', test: /src\/buyer\/(index|TodoPage|quote\/QuotePage)\.tsx$/ },
+            { name: 'common', test: /src\/(buyer\/(index|TodoPage)|purchase\/PurchasePage)\.tsx$/ },
           ],
         },
       },

@@ -97,7 +97,7 @@ test('sign-in returns to the requested page, and to no other site', async ({ pag
   await signIn(page, 'BUYER@yubei.example', PASSWORD);
   await expect(heading(page, 'Page not found')).toBeVisible();
   await page.goto(`${cluster.url}/sign-in?next=//elsewhere.invalid`);
-  await expect(page).toHaveURL(`${cluster.url}/quote`);
+  await expect(page).toHaveURL(`${cluster.url}/purchases/new`);
   await page.getByTitle('Your account').click();
   await page.getByRole('button', { name: 'Sign out' }).click();
   await expect(heading(page, 'Sign in')).toBeVisible();
@@ -146,7 +146,7 @@ test('an invitation works once, and the password can be changed', async ({ page 
   await page.goto(`${cluster.url}/invitation#${invitation}`);
   await expect(page.getByLabel('Your login')).toHaveValue(person.login);
   await choosePassword(page, 'first password');
-  await expect(heading(page, 'Get a quote')).toBeVisible();
+  await expect(heading(page, 'New purchase')).toBeVisible();
 
   await page.getByTitle('Your account').click();
   await page.getByText('People and tokens').click();
@@ -197,11 +197,11 @@ test('OpenID Connect signs a known person in, and renews an ended session in a n
   await expect(page.getByText('No orders yet')).toBeVisible();
 
   await update(providerEmail, PersonAction.SIGN_OUT);
-  await page.getByRole('link', { name: 'Quote', exact: true }).dispatchEvent('click');
+  await page.getByRole('link', { name: 'Purchases', exact: true }).dispatchEvent('click');
   const opened = context.waitForEvent('page');
   await page.getByRole('link', { name: 'in a new tab' }).click();
   await expect(heading(await opened, 'Your account')).toBeVisible();
   await (await opened).close();
   await expect(page.getByRole('dialog')).toBeHidden();
-  await expect(heading(page, 'Get a quote')).toBeVisible();
+  await expect(heading(page, 'Purchases')).toBeVisible();
 });

@@ -5,9 +5,10 @@ import { Role } from '../src/gen/millpool/v1/admin_pb';
 import { type Booking, BookingService, BookingStatus, PauseRule } from '../src/gen/millpool/v1/booking_pb';
 import { RemoteService, RemoteVerb } from '../src/gen/millpool/v1/remote_pb';
 import { type ReportWorkRequestSchema, ShopFloorService } from '../src/gen/millpool/v1/shopfloor_pb';
-import { choose, describePart, signIn } from './support/buyer';
+import { choose, describePart, signIn, unfold } from './support/buyer';
 import { Cluster } from './support/cluster';
 import { file, orderSheet } from './support/files';
+import { saved, startPurchase } from './support/purchase';
 import { addPerson, addPlant, book, id, inDays, openAs, PASSWORD, seedAlliance, tokenOf } from './support/seed';
 import { expect, test } from './support/test';
 
@@ -54,7 +55,6 @@ test('a first booking with a drawing takes three screens, and a double click boo
   await expect(page.getByText('Your price and date appear here')).toBeVisible();
   await page.getByLabel('Drop drawings').setInputFiles([drawing, file('macro.exe', 'MZ')]);
   await expect(page.getByText('Not a drawing')).toBeVisible();
-  await button(page, 'Remove macro.exe').click();
   await describePart(page, { quantity: '６０' });
   await expect(page.getByLabel('Mass each')).toHaveValue('0.81');
   await button(page, 'Add outside step').click();
@@ -73,7 +73,7 @@ test('a first booking with a drawing takes three screens, and a double click boo
   await page.getByRole('button', { name: 'Book for' }).dblclick();
 
   // Screen 3: the order.
-  await expect(page.getByRole('heading', { level: 1 })).toHaveText(markup);
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText(`${markup} · 支架 <img src=x>`);
   await expect(page.getByRole('region', { name: 'Summary' })).toContainText(price);
   const download = page.waitForEvent('download');
   await page.getByRole('link', { name: drawing.name }).click();
@@ -85,7 +85,9 @@ test('a first booking with a drawing takes three screens, and a double click boo
   await button(page, 'Reorder').click();
   await expect(page.getByLabel('Quantity')).toHaveValue('60');
   await expect(page.getByText(drawing.name)).toBeVisible();
-  await button(page, 'Start over').click();
+  await expect(page.getByText('Times from an earlier order')).toBeVisible();
+  await saved(page);
+  await startPurchase(page);
   await button(page, 'Try an example').click();
   await choose(page);
   await expect(page.getByLabel('Delivery address')).toHaveValue('重庆市渝北区工业园 8 号');
@@ -100,7 +102,7 @@ test('CAD files and archives are attached, and download unchanged', async ({ pag
     'h',
   ]) {
     const files = endings.split(' ').map((ending) => file(`支架.${ending}`, `content of ${ending}`));
-    await page.getByRole('link', { name: 'Quote', exact: true }).click();
+    await startPurchase(page);
     await page.getByLabel('Drop drawings').setInputFiles(files);
     await describePart(page, { quantity: '1' });
     await choose(page);
@@ -121,6 +123,7 @@ test('errors appear at their field, and a refusal says what would help', async (
   await openAs(page, cluster, 'buyer@yubei.example');
   await page.getByLabel('Material', { exact: true }).fill('铝合');
   await expect(page.locator('.ant-select-item-option', { hasText: '1060' })).toBeVisible();
+  await page.keyboard.press('Escape');
   await describePart(page, { quantity: '2.5' });
   await expect(page.getByLabel('Quantity')).toHaveAccessibleDescription(/whole number from 1 to 1,000,000/);
   await page.getByLabel('Quantity').fill('20');
@@ -128,6 +131,7 @@ test('errors appear at their field, and a refusal says what would help', async (
   await page.getByLabel('Tolerance', { exact: true }).fill('0.002');
   await expect(page.getByText('The best machine holds 0.01 mm')).toBeVisible();
   await expect(page.getByText('Loosen the tolerance of operation 1')).toBeVisible();
+  await unfold(page, 'Requirements');
   await page.getByText('Budget, dates and plants').click();
   await page.getByLabel('Tolerance', { exact: true }).fill('');
   await page.getByLabel('Budget', { exact: true }).fill('5');
@@ -170,10 +174,8 @@ test('a booking whose response was lost is not repeated after a reload', async (
   await page.getByRole('button', { name: 'Book for' }).click();
   await expect.poll(buyer.bookings).toHaveLength(1);
   await page.reload();
-  await choose(page, 'Fastest');
-  await page.getByLabel('Your order number').fill('second attempt');
-  await page.getByRole('button', { name: 'Book for' }).click();
-  await expect(page.getByText('Your earlier attempt was booked')).toBeVisible();
+  await expect(page.getByRole('link', { name: 'Open the order' })).toBeVisible();
+  await expect(page.getByRole('button', { name: /Choose|Review and book/ })).toHaveCount(0);
   expect(await buyer.bookings()).toHaveLength(1);
 });
 
@@ -218,7 +220,7 @@ test('a breakdown raises the at-risk alert, and the list can be searched and exp
   await page.getByRole('link', { name: 'Export to Excel' }).click();
   expect((await download).suggestedFilename()).toMatch(/\.xlsx$/);
 
-  await page.getByRole('link', { name: 'Quote', exact: true }).click();
+  await startPurchase(page);
   await page.getByRole('alert').getByRole('link', { name: 'See why' }).click();
   await expect(page.getByRole('heading', { name: 'What would help' })).toBeVisible();
   await expect(page.getByText('Machine breakdown', { exact: true })).toBeVisible();
@@ -274,7 +276,8 @@ test('a spreadsheet is checked, quoted and booked once', async ({ page }) => {
 
 test('the offline banner comes and goes, and the quote catches up', async ({ page, context }) => {
   await openAs(page, cluster, 'buyer@yubei.example');
-  await expect(page.getByLabel('Quantity')).toBeVisible();
+  await unfold(page, 'Blank');
+  await expect(page.getByLabel('Time per piece')).toBeVisible();
   await context.setOffline(true);
   await describePart(page);
   await expect(page.getByText('Connection lost')).toBeVisible();

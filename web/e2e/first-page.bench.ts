@@ -27,7 +27,7 @@ test('transfer of the buyer’s first page, with an empty cache', async ({ page 
       sizes.push(sizeOf(request));
     });
     await openAs(page, cluster, 'buyer@yubei.example');
-    await page.getByRole('link', { name: '新建订单' }).click();
+    await page.getByRole('link', { name: '新建采购' }).click();
     await page.getByRole('button', { name: '填入示例' }).click();
     await expect(page.getByRole('article', { name: '最快' })).toContainText('北碚机械');
     const bytes = (await Promise.all(sizes)).reduce((sum, size) => sum + size, 0);

@@ -19,18 +19,16 @@ test('a model and a program fill in the order, and the plant sees the model', as
   const [main, subprogram] = sample('mill.nc').split('O2001');
   await openAs(page, cluster, 'buyer@yubei.example');
   const drop = page.getByLabel('Drop drawings');
-  await drop.setInputFiles([
-    file('套筒.step', sample('tube.step')),
-    file('O1001', main),
-    file('cut.stp', sample('tube.step').slice(0, 900)),
-  ]);
+  await drop.setInputFiles([file('套筒.step', sample('tube.step')), file('O1001', main)]);
   await expect(page.getByLabel('Diameter')).toHaveValue('44');
   await expect(page.getByText('Line 11: The subprogram or macro O2001 is missing')).toBeVisible();
+  await page.getByLabel('Attach files').setInputFiles(file('cut.stp', sample('tube.step').slice(0, 900)));
   await expect(page.getByRole('group', { name: 'cut.stp' })).toContainText('damaged or cut off');
   await expect(page.getByLabel('Time per piece')).toHaveValue('');
 
   await drop.setInputFiles(file('O2001.txt', subprogram));
   await expect(page.getByLabel('Time per piece')).toHaveValue('3.05');
+  await expect(page.getByText('Times from an NC program')).toBeVisible();
   await page.getByLabel('Allowance per side').fill('3');
   await expect(page.getByLabel('Length', { exact: true })).toHaveValue('66');
   await page.getByLabel('Material', { exact: true }).fill('6061');

@@ -7,27 +7,23 @@ import { AdminService } from '../src/gen/millpool/v1/admin_pb';
 import { ReviewRule } from '../src/gen/millpool/v1/company_pb';
 import { PlantProfileService } from '../src/gen/millpool/v1/plant_profile_pb';
 import { CommercialRulesSchema } from '../src/gen/millpool/v1/terms_pb';
-import { addToBasket, fillContact, select } from './support/basket';
+import { fillContact, select } from './support/basket';
+import { unfold } from './support/buyer';
 import { type Cluster, midMonthClock } from './support/cluster';
-import {
-  act,
-  addShop,
-  BUYER,
-  CONTACT,
-  drawing,
-  insist,
-  OPERATOR,
-  PLANNER,
-  region,
-  seedRules,
-  todo,
-} from './support/jobs';
+import { act, addShop, BUYER, CONTACT, drawing, OPERATOR, PLANNER, region, seedRules, todo } from './support/jobs';
 import { picture, WIDTH } from './support/picture';
+import { namePart } from './support/purchase';
 import { expect, test, visit } from './support/screens';
 import { id, openAs, tokenOf } from './support/seed';
 import { button, confirm } from './support/shop';
 
 const REFERENCE = 'PO-2701';
+
+/** Setup and run time. */
+const WORK_S = 140 * 60;
+
+/** A time in China, as a date field takes it. */
+const localTime = (atS: number) => new Date((atS + 8 * 3600) * 1000).toISOString().slice(0, 16);
 
 const fenOf = (amount: string) => Number(amount.replace(/\D/g, ''));
 
@@ -65,8 +61,9 @@ test('the walk-through has the amounts that the manual states @main', async ({ p
   await picture('prices', plant.locator('.plant-cards'));
 
   await test.step('the quote', async () => {
-    await openAs(buyer, cluster, BUYER, '/quote');
+    await openAs(buyer, cluster, BUYER, '/purchases/new');
     await buyer.getByLabel('Drop drawings').setInputFiles(drawing('A'));
+    await unfold(buyer, 'Blank');
     await buyer.getByText('Round', { exact: true }).click();
     const fields = {
       Material: '40Cr',
@@ -79,8 +76,8 @@ test('the walk-through has the amounts that the manual states @main', async ({ p
     };
     for (const [label, text] of Object.entries(fields)) await buyer.getByLabel(label, { exact: true }).fill(text);
     await select(buyer, 'Machine class', 'Lathe');
-    await select(buyer, 'Material supply', 'Plant supplies it');
-    await select(buyer, 'Finished parts', 'Delivery included');
+    await buyer.getByLabel('With material').check();
+    await buyer.getByLabel('With delivery').check();
     const option = buyer.getByRole('article', { name: 'Cheapest' });
     for (const text of [
       promised,
@@ -91,13 +88,13 @@ test('the walk-through has the amounts that the manual states @main', async ({ p
     ])
       await expect(option).toContainText(text);
     await picture('quote', option);
-    await addToBasket(buyer, REFERENCE, [20, 50, 100, 200]);
-    await visit(buyer, '/basket');
-    await expect(region(buyer, REFERENCE)).toContainText(promised);
-    await picture('basket', region(buyer, REFERENCE));
-    await button(buyer, 'Create quotation').click();
-    await picture('quotation', buyer.getByRole('article', { name: 'Quotation' }), WIDTH.sheet);
+    await namePart(buyer, '传动轴', [20, 50, 100, 200]);
+    const quantities = buyer.getByRole('radiogroup', { name: 'Pieces to buy' });
+    await expect(quantities.locator('strong')).toHaveCount(4);
+    await expect(quantities).toContainText(promised);
+    await picture('quantities', quantities, WIDTH.sheet);
     await button(buyer, 'Review and book').click();
+    await buyer.getByLabel('Your order number').fill(REFERENCE);
     await fillContact(buyer);
     await buyer.getByLabel('Contact', { exact: true }).fill(CONTACT.contactName);
     await button(buyer, `Book for ${promised}`).click();
@@ -115,7 +112,15 @@ test('the walk-through has the amounts that the manual states @main', async ({ p
     await visit(buyer, '/orders/b000001');
     await expect(region(buyer, 'Progress')).toContainText('Running');
     await picture('progress', region(buyer, 'Progress'));
-    await act(plant, 'Finish operation 1', 'Finish', insist);
+
+    const startS = (await cluster.nowS()) + 60;
+    await cluster.skipAhead(WORK_S + 120);
+    for (const page of [buyer, plant]) await page.reload();
+    await act(plant, 'Finish operation 1', 'Finish', async (dialog) => {
+      await dialog.getByText('Enter the real time').click();
+      await dialog.getByLabel('Started at').fill(localTime(startS));
+      await dialog.getByLabel('Finished at').fill(localTime(startS + WORK_S));
+    });
     await (await todo(plant, 'Send finished parts')).getByRole('link', { name: 'Delivery note' }).click();
     await picture('delivery-note', plant.getByRole('article'), WIDTH.sheet);
     await act(plant, 'Send finished parts', 'Sent');

@@ -32,7 +32,7 @@ test('overtime is offered, booked and staffed, and is owed once firm', async ({ 
   await expect(region(page, 'Lent time')).not.toContainText('17:00–19:00');
   expect(await offered()).toMatchObject([{ noticeS: 21_600, overtime: { premiumBp: 5000, forOwnOrders: false } }]);
 
-  await openAs(page, cluster, BUYER, '/quote');
+  await openAs(page, cluster, BUYER, '/purchases/new');
   const fastest = await quoteLongJob(page);
   await expect(fastest).toContainText(/With overtime.*even if you cancel/);
   await expect(page.getByRole('article', { name: 'Cheapest' })).not.toContainText('overtime');

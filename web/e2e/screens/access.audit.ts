@@ -52,19 +52,19 @@ test('setup and the public pages', async ({ page, start }) => {
   await visit(page, `/invitation#${invitation}`);
   await audit(page, 'invitation', 'src /invitation', page.getByLabel('Your login'));
   await choosePassword(page, 'first password');
-  await expect(page).toHaveURL(/\/(todo|quote)$/);
+  await expect(page).toHaveURL(/\/(todo|purchases\/new)$/);
   await page.getByTitle('Your account').click();
   await page.getByLabel('Current password').fill('first password');
   await choosePassword(page, PASSWORD);
   await audit(page, 'account', 'shell /account', 'Password changed');
 
-  await visit(page, '/quote');
+  await visit(page, '/purchases/new');
   await page.getByLabel('Quantity').fill('37');
   await people.updatePerson({ requestId: id(), login: BUYER, action: PersonAction.SIGN_OUT });
   await visit(page, '/orders');
   await expect(page.getByRole('dialog', { name: 'Sign in again' })).toBeVisible();
-  await visit(page, '/quote');
-  await audit(page, 'sign-in-again', 'buyer /quote', page.getByRole('dialog', { name: 'Sign in again' }));
+  await visit(page, '/purchases/new');
+  await audit(page, 'sign-in-again', 'buyer /purchases/:id', page.getByRole('dialog', { name: 'Sign in again' }));
 });
 
 test('a company’s people, and a company that has left', async ({ page, start }) => {

@@ -1,9 +1,10 @@
 import { BookingService } from '../../src/gen/millpool/v1/booking_pb';
 import { SlotService } from '../../src/gen/millpool/v1/slot_pb';
-import { choose, describePart } from '../support/buyer';
+import { choose, describePart, unfold } from '../support/buyer';
 import { midMonthClock } from '../support/cluster';
 import { file, pdf, sample } from '../support/files';
 import { BUYER, CONTACT, OPERATOR, PLANNER, region } from '../support/jobs';
+import { startPurchase } from '../support/purchase';
 import { audit, expect, row, test, visit } from '../support/screens';
 import { book, id, inDays, openAs, order, report, seedAlliance, step, tokenOf } from '../support/seed';
 import { button, confirm } from '../support/shop';
@@ -11,37 +12,39 @@ import { button, confirm } from '../support/shop';
 test('quotes and a new order', async ({ page, start }) => {
   const cluster = await start();
   await seedAlliance(cluster);
-  await openAs(page, cluster, BUYER, '/quote');
-  await audit(page, 'quote-empty', 'buyer /quote', 'Your price and date appear here');
+  await openAs(page, cluster, BUYER, '/purchases/new');
+  await audit(page, 'quote-empty', 'buyer /purchases/:id', 'Your price and date appear here');
   await page.getByLabel('Drop drawings').setInputFiles(pdf('支架 <img src=x>.pdf'));
+  await unfold(page, 'Blank');
   await button(page, 'Add outside step').click();
   await page.getByLabel('Process').fill('阳极氧化');
   await page.getByLabel('Turnaround').fill('24');
   await describePart(page, { quantity: '60' });
-  await audit(page, 'quote', 'buyer /quote', 'One option is the cheapest and greenest');
+  await audit(page, 'quote', 'buyer /purchases/:id', 'One option is the cheapest and greenest');
   await choose(page);
   await page.getByLabel('Phone or email').fill(CONTACT.contactPhone);
   await page.getByLabel('Delivery address').fill(CONTACT.deliveryAddress);
   await page.getByLabel('Your order number').fill('<b>支架</b> PO-2701');
-  await audit(page, 'checkout', 'buyer /quote', page.getByRole('dialog'));
+  await audit(page, 'checkout', 'buyer /purchases/:id', page.getByRole('dialog'));
   await page.getByRole('button', { name: 'Book for' }).click();
   await audit(page, 'order', 'buyer /orders/:id', 'Your order is booked');
 
-  await visit(page, '/quote');
+  await visit(page, '/purchases/new');
   await describePart(page);
   await page.getByText('Tolerance and other requirements').click();
   await page.getByLabel('Tolerance', { exact: true }).fill('0.002');
+  await unfold(page, 'Requirements');
   await page.getByText('Budget, dates and plants').click();
-  await audit(page, 'quote-obstacle', 'buyer /quote', 'Loosen the tolerance of operation 1');
+  await audit(page, 'quote-obstacle', 'buyer /purchases/:id', 'Loosen the tolerance of operation 1');
 
-  await button(page, 'Start over').click();
+  await startPurchase(page);
   const [main, subprogram] = sample('mill.nc').split('O2001');
   await page
     .getByLabel('Drop drawings')
     .setInputFiles([
       file('套筒.step', sample('tube.step')),
       file('O1001', main),
-      file('cut.stp', sample('tube.step').slice(0, 900)),
+      file('套筒.stp', sample('tube.step').slice(0, 900)),
       file('O2001.txt', subprogram),
     ]);
   await expect(page.getByLabel('Diameter')).toHaveValue('44');
@@ -49,7 +52,7 @@ test('quotes and a new order', async ({ page, start }) => {
   await page.getByLabel('Material', { exact: true }).fill('6061');
   await page.getByLabel('Quantity').fill('20');
   await expect(page.getByRole('article', { name: 'Cheapest' })).toBeVisible();
-  await audit(page, 'quote-from-files', 'buyer /quote', 'damaged or cut off');
+  await audit(page, 'quote-from-files', 'buyer /purchases/:id', 'damaged or cut off');
 });
 
 test('orders that are held, amended, short or at risk', async ({ page, start }) => {

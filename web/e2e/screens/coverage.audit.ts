@@ -13,7 +13,17 @@ const WITHOUT_SCREEN = [
   'plant /orders/:id',
   'plant /todo',
   'plant /jobs',
+  'plant /enquiries',
   'buyer /planning',
+  'buyer /quote',
+  'buyer /basket',
+  'buyer /parts',
+  'buyer /import',
+  'buyer /quotations',
+  'buyer /quotations/:id',
+  'buyer /enquiries',
+  'buyer /enquiries/:id',
+  'operator /enquiries',
 ];
 
 function sources(folder: string, suffix: string) {

@@ -11,14 +11,14 @@ test('an order list’s problems, questions and quotes', async ({ page, start })
   await seedAlliance(cluster);
   await openAs(page, cluster, BUYER, '/import');
   await drop(page, orderSheet('很多'));
-  await audit(page, 'import-problems', 'buyer /import', row(page, 'row 2 · column B'));
+  await audit(page, 'import-problems', 'buyer /purchases/:id', row(page, 'row 2 · column B'));
   await drop(page, orderSheet('60'));
   await page.getByRole('checkbox', { name: 'PO-13' }).uncheck();
   await showAsPlanning(page);
   await button(page, 'Quote selected (3)').click();
-  await audit(page, 'import-progress', 'buyer /import', page.locator('[role=progressbar][aria-valuenow="40"]'));
+  await audit(page, 'import-progress', 'buyer /purchases/:id', page.locator('[role=progressbar][aria-valuenow="40"]'));
   await page.unrouteAll({ behavior: 'wait' });
-  await audit(page, 'import-promises', 'buyer /import', row(page, 'No member lends'));
+  await audit(page, 'import-promises', 'buyer /purchases/:id', row(page, 'No member lends'));
 
   await page.goto(`${cluster.url}/import`);
   await drop(
@@ -32,10 +32,10 @@ test('an order list’s problems, questions and quotes', async ({ page, start })
   );
   await answer(page, '二号线', /^mill$/i);
   await page.getByRole('textbox', { name: 'material' }).fill('40Cr');
-  await audit(page, 'import-questions', 'buyer /import', 'Confirm and preview');
+  await audit(page, 'import-questions', 'buyer /purchases/:id', 'Confirm and preview');
   await button(page, 'Confirm and preview').click();
   await button(page, 'Change the mapping').click();
-  await audit(page, 'import-mapping', 'buyer /import', page.getByRole('group', { name: '单件工时' }));
+  await audit(page, 'import-mapping', 'buyer /purchases/:id', page.getByRole('group', { name: '单件工时' }));
 });
 
 test('an order list that is imported again', async ({ page, start }) => {
@@ -67,10 +67,15 @@ test('an order list that is imported again', async ({ page, start }) => {
   await quoteAndBook(page, 4);
   await button(page, 'Back').click();
   await drop(page, orders('SO-5,ZJ-20,50', 'SO-2,FL-10,20', 'SO-1,FL-10,15', 'SO-3,ZJ-20,30'), pdf('ZJ-20.pdf'));
-  await audit(page, 'import-again', 'buyer /import', 'Preview changes (2)');
+  await audit(page, 'import-again', 'buyer /purchases/:id', 'Preview changes (2)');
   await page.getByRole('radio', { name: 'Missing' }).check();
   await button(page, 'Preview changes (2)').click();
-  await audit(page, 'import-amend', 'buyer /import', page.getByRole('button', { name: 'Amend (2)', disabled: false }));
+  await audit(
+    page,
+    'import-amend',
+    'buyer /purchases/:id',
+    page.getByRole('button', { name: 'Amend (2)', disabled: false }),
+  );
 });
 
 test('a plant’s own export', async ({ page, start }) => {

@@ -15,9 +15,9 @@ test('overtime', async ({ page, start }) => {
   await confirm(page, 'Offer overtime');
   await audit(page, 'overtime-offers', 'plant /calendar', '50% more');
 
-  await openAs(page, cluster, BUYER, '/quote');
+  await openAs(page, cluster, BUYER, '/purchases/new');
   await quoteLongJob(page);
-  await audit(page, 'overtime-quote', 'buyer /quote', 'With overtime');
+  await audit(page, 'overtime-quote', 'buyer /purchases/:id', 'With overtime');
   await bookFastest(page, 'PO-2703 支架');
   await audit(page, 'overtime-order', 'buyer /orders/:id', region(page, 'Overtime'));
 

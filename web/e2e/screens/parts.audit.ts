@@ -24,14 +24,26 @@ test('an enquiry', async ({ page, start }) => {
   });
 
   await openAs(page, cluster, BUYER, '/enquiries');
-  await audit(page, 'enquiries', 'shell /enquiries', row(page, 'ZX-105'));
+  await audit(page, 'enquiries', 'buyer /purchases', row(page, 'ZX-105'));
   await row(page, 'ZX-105').getByRole('link').click();
-  await audit(page, 'enquiry', 'shell /enquiries/:id', button(page, 'Choose'));
+  await audit(page, 'enquiry', 'buyer /purchases/:id', button(page, 'Choose'));
   await button(page, 'Choose').click();
   await dialog.getByRole('button', { name: 'Book for' }).click();
   await expect(region(page, 'Summary')).toBeVisible();
   await visit(page, '/parts');
-  await audit(page, 'parts', 'buyer /parts', region(page, 'ZX-105'));
+  await audit(page, 'parts', 'buyer /purchases/:id', region(page, 'ZX-105'));
+  await button(page, 'Edit').click();
+  await dialog.getByLabel('Time per piece').fill('12');
+  await audit(page, 'part-edit', 'buyer /purchases/:id', 'Edit the part');
+  await button(page, 'Save').click();
+  await expect(region(page, 'ZX-105')).toContainText('12 min');
+
+  const own = { order: order({ details: { note: '按图加工' }, route: [] }), plantIds: ['jialing'] };
+  const opened = await cluster
+    .client(EnquiryService, await tokenOf(cluster, OPERATOR))
+    .openEnquiry({ requestId: id(), ...own });
+  await openAs(page, cluster, OPERATOR, `/enquiries/${opened.enquiry!.id}`);
+  await audit(page, 'enquiry-operator', 'operator /enquiries/:id', '按图加工');
 });
 
 test('learned times', async ({ page, start }) => {

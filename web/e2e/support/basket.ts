@@ -1,6 +1,7 @@
 import { create } from '@bufbuild/protobuf';
 import type { Page } from '@playwright/test';
 import { AdminService } from '../../src/gen/millpool/v1/admin_pb';
+import { BookingService } from '../../src/gen/millpool/v1/booking_pb';
 import { PartLibraryService } from '../../src/gen/millpool/v1/parts_pb';
 import { PlantProfileService } from '../../src/gen/millpool/v1/plant_profile_pb';
 import { Action, FulfilmentService } from '../../src/gen/millpool/v1/fulfilment_pb';
@@ -9,11 +10,10 @@ import { CommercialRulesSchema } from '../../src/gen/millpool/v1/terms_pb';
 import type { Cluster } from './cluster';
 import { addShop, BUYER, CONTACT, PLANNER, seedRules } from './jobs';
 import { id, order, tokenOf } from './seed';
-import { button, confirm } from './shop';
 import { expect } from './test';
 
 /** The recommended rules with 13 % VAT, and one mill at 嘉陵精密. */
-export async function seedMill(cluster: Cluster) {
+export async function seedMill(cluster: Cluster, classes = ['mill']) {
   await seedRules(cluster);
   const admin = cluster.client(AdminService);
   const policy = (await admin.getPolicy({})).policy!;
@@ -21,7 +21,7 @@ export async function seedMill(cluster: Cluster) {
     terms: { vatBp: 1300, lateCreditBpPerDay: 100, lateCreditMaxBp: 1000 },
   });
   await admin.putPolicy({ requestId: id(), policy, expectedRevision: policy.revision });
-  await addShop(cluster, 'jialing', '嘉陵精密', 'mill');
+  await addShop(cluster, 'jialing', '嘉陵精密', classes);
 }
 
 /** Aluminium by the kilogram, anodising at ¥4 a piece, and delivery for ¥60. */
@@ -48,34 +48,26 @@ export async function select(page: Page, label: string, option: string) {
   await page.locator('.ant-select-item-option', { hasText: option }).filter({ visible: true }).click();
 }
 
-/** Fills in the open dialog of a basket's part. The first quantity is the chosen one. */
-export async function nameItem(page: Page, name: string, quantities: number[]) {
-  const dialog = page.getByRole('dialog');
-  await dialog.getByLabel('Your order number').fill(name);
-  for (const [index, quantity] of quantities.entries())
-    await dialog.getByLabel(index ? `Quantity ${index + 1}` : 'Quantity', { exact: true }).fill(`${quantity}`);
-}
-
-export async function addToBasket(page: Page, name: string, quantities: number[]) {
-  await button(page, 'Add to basket').click();
-  await nameItem(page, name, quantities);
-  await confirm(page, 'Add to basket');
-}
-
 export async function fillContact(page: Page) {
   await page.getByLabel('Phone or email').fill(CONTACT.contactPhone);
   await page.getByLabel('Delivery address').fill(CONTACT.deliveryAddress);
 }
 
+/** Starts and finishes an order's only operation. */
+export async function make(cluster: Cluster, bookingId: string, piecesGood: number) {
+  const plant = await tokenOf(cluster, PLANNER);
+  const [{ machineId }] = (await cluster.client(BookingService).getBooking({ bookingId })).booking!.assignments;
+  for (const event of ['started', 'finished'] as const) {
+    const report = { case: event, value: { bookingId, piecesGood } };
+    await cluster.client(ShopFloorService, plant).reportWork({ requestId: id(), machineId, report, confirmed: true });
+  }
+}
+
 /** Mills an order, takes it through any outside step, and delivers it. */
 export async function makeAndDeliver(cluster: Cluster, bookingId: string, piecesGood: number) {
   const [plant, buyer] = [await tokenOf(cluster, PLANNER), await tokenOf(cluster, BUYER)];
-  for (const event of ['started', 'finished'] as const) {
-    const report = { case: event, value: { bookingId, piecesGood } };
-    await cluster
-      .client(ShopFloorService, plant)
-      .reportWork({ requestId: id(), machineId: 'jialing-mill-1', report, confirmed: true });
-  }
+  await make(cluster, bookingId, piecesGood);
+
   const transfersOf = async (token: string) =>
     (await cluster.client(FulfilmentService, token).getFulfilment({ bookingId })).fulfilment!.transfers;
   for (const { id: subjectId } of await transfersOf(buyer)) {

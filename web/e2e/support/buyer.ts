@@ -1,9 +1,21 @@
-import type { Page } from '@playwright/test';
+import type { Locator, Page } from '@playwright/test';
 import { button } from './shop';
 import { expect } from './test';
 
-/** Fills the quote page's required fields. */
-export async function describePart(page: Page, { material = '6061-T6', quantity = '20' } = {}): Promise<void> {
+/** Opens folds of a purchase's row. A page stands for its only row. */
+export async function unfold(row: Page | Locator, ...names: ('Requirements' | 'Blank' | 'Compare')[]): Promise<void> {
+  for (const name of names) {
+    const toggle = row.locator('.row-folds').getByRole('button', { name });
+    if ((await toggle.getAttribute('aria-expanded')) === 'false') await toggle.click();
+  }
+}
+
+/** Fills in what a row needs for a quote. */
+export async function describePart(
+  page: Page | Locator,
+  { material = '6061-T6', quantity = '20' } = {},
+): Promise<void> {
+  await unfold(page, 'Blank');
   await page.getByLabel('Material', { exact: true }).fill(material);
   await page.getByLabel('Length', { exact: true }).fill('150');
   await page.getByLabel('Width').fill('80');
@@ -12,8 +24,8 @@ export async function describePart(page: Page, { material = '6061-T6', quantity 
   await page.getByLabel('Time per piece').first().fill('7.5');
 }
 
-/** Chooses an option of the quote, which opens the dialog that books it. */
-export async function choose(page: Page, objective = 'Cheapest'): Promise<void> {
+/** Chooses an option of a row. For the only row, that opens the dialog that books it. */
+export async function choose(page: Page | Locator, objective = 'Cheapest'): Promise<void> {
   await page.getByRole('article', { name: objective }).getByRole('button', { name: 'Choose' }).click();
 }
 
@@ -29,8 +41,9 @@ export async function choosePassword(page: Page, password: string): Promise<void
   await page.keyboard.press('Enter');
 }
 
-/** Fills the quote page with a round part that is turned and then milled. */
+/** Fills the only row with a round part that is turned and then milled. */
 export async function describeShaft(page: Page): Promise<void> {
+  await unfold(page, 'Blank', 'Requirements');
   await page.getByText('Round', { exact: true }).click();
   for (const [label, text] of Object.entries({ Material: '40Cr', Diameter: '60', Length: '180', Quantity: '20' }))
     await page.getByLabel(label, { exact: true }).fill(text);

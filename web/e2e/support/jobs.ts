@@ -26,17 +26,17 @@ export async function seedRules(cluster: Cluster) {
   await addPerson(cluster, BUYER, Role.BUYER, 'yubei', '渝北机器人');
 }
 
-/** Adds a member with one machine and an address, and returns its planner's login. */
+/** Adds a member with machines and an address, and returns its planner's login. */
 export async function addShop(
   cluster: Cluster,
   plantId: string,
   name: string,
-  className: string,
+  classes: string | string[],
   rateYuan = 120,
   review = ReviewRule.UNSPECIFIED,
 ) {
   const login = `planner@${plantId}.example`;
-  await addPlant(cluster, plantId, name, [className], rateYuan);
+  await addPlant(cluster, plantId, name, [classes].flat(), rateYuan);
   await addPerson(cluster, login, Role.MEMBER, plantId);
   const site = {
     plantId,

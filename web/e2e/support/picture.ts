@@ -18,7 +18,7 @@ export async function picture(name: string, target: Locator, width = WIDTH.scree
   for (const suffix of ['', '.zh-CN']) {
     // Nothing signals that a language's server messages have loaded.
     await page.waitForTimeout(700);
-    const style = '.bar nav, .toast { visibility: hidden }';
+    const style = '.bar nav, .toast, .purchase-next { visibility: hidden }';
     await element.screenshot({ path: join(folder, `${name}${suffix}.png`), animations: 'disabled', style });
     await switchLanguage(page);
   }

@@ -10,8 +10,8 @@ function wordsOf({ reason }: Unreadable, t: Translate): { title: string; advice:
     return {
       title: t('A newer version of Millpool saved this basket', '此采购清单由较新版本的 Millpool 保存'),
       advice: t(
-        'The basket is kept unchanged. Reload the page to open it. If this message stays, try again after the upgrade, or discard the basket to start a new one.',
-        '清单已原样保留，请刷新页面后打开。如仍有此提示，请等系统升级完成后再试，或丢弃后新建清单。',
+        'The basket is kept unchanged. Reload the page to open it. If this message stays, try again after the upgrade, or discard the basket.',
+        '清单已原样保留，请刷新页面后打开。如仍有此提示，请等系统升级完成后再试，或丢弃清单。',
       ),
     };
   }
@@ -19,14 +19,14 @@ function wordsOf({ reason }: Unreadable, t: Translate): { title: string; advice:
   return {
     title: t('The basket in this browser is damaged', '当前浏览器中的采购清单已损坏'),
     advice: t(
-      'It cannot be opened, and is kept unchanged. To add parts again, download a copy and discard the basket. Your quotations and orders are not affected.',
-      '清单无法打开，已原样保留。如需继续添加零件，请先下载副本，再丢弃清单。已有的报价单和订单不受影响。',
+      'It cannot be opened, and is kept unchanged. You can download a copy and discard the basket. Your quotations and orders are not affected.',
+      '清单无法打开，已原样保留。可先下载副本，再丢弃清单。已有的报价单和订单不受影响。',
     ),
   };
 }
 
 /** Says why the stored basket does not open, and lets the buyer keep a copy and start again. */
-export function UnreadableAlert({ unreadable }: { unreadable: Unreadable }): ReactNode {
+export default function UnreadableAlert({ unreadable }: { unreadable: Unreadable }): ReactNode {
   const t = useT();
   const [, store] = useBasket();
   const [isDiscarding, setDiscarding] = useState(false);
@@ -60,5 +60,5 @@ export function UnreadableAlert({ unreadable }: { unreadable: Unreadable }): Rea
       )}
     </div>
   );
-  return <Alert type="warning" showIcon title={title} description={description} />;
+  return <Alert type="warning" showIcon title={title} description={description} style={{ marginBottom: 16 }} />;
 }

@@ -12,18 +12,15 @@ import { readDraft } from '../orders/form/read';
 
 export const VERSION = 1;
 
-export interface Item {
+export interface Line {
+  key: string;
   draft: Draft;
   /** The quantities to compare, with the draft's own. */
   quantities: number[];
 }
 
-export interface Line extends Item {
-  key: string;
-}
-
 export interface SavedBasket {
-  /** It changes with the content, so one basket becomes one quotation, even after a lost response and a reload. */
+  /** It changes with the content, so one basket becomes one purchase, even after a lost response and a reload. */
   requestId: string;
   lines: Line[];
   objective: Objective;

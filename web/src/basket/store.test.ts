@@ -4,12 +4,12 @@ import { translators } from '../i18n';
 import { emptyDraft } from '../orders/form/draft';
 import { readDraft } from '../orders/form/read';
 // The text that release 0.2.0 (e031379) left in Chromium's local storage. Never edit it.
+import { purchaseOf } from './convert';
 import RELEASED from './fixtures/release-0.2.0.json?raw';
-import { VERSION } from './format';
+import { EMPTY, VERSION } from './format';
 import { BasketStore } from './store';
 
 const KEY = 'basket.yubei.buyer@yubei.example';
-const ITEM = { draft: emptyDraft(), quantities: [5] };
 const NEWER = JSON.stringify({ version: VERSION + 1, parts: ['支架'] });
 const released = JSON.parse(RELEASED);
 
@@ -60,19 +60,37 @@ test('the basket of release 0.2.0 still means the same orders', () => {
   ]);
 });
 
+test('the basket of release 0.2.0 becomes a purchase with every field', () => {
+  const { number, note, rows } = purchaseOf(open(RELEASED).get());
+  const names = [{ part: '支架' }, { part: '套筒' }, { part: 'DB-300', note: '底板' }];
+
+  expect([number, note]).toEqual([released.title, released.note]);
+  expect(rows.map(({ draft }) => draft)).toEqual(
+    names.map((name, index) => ({ ...released.lines[index].draft, reference: '', ...name })),
+  );
+  expect(rows.map(({ compared }) => compared.join())).toEqual(['50,100,200', '10,,', ',,']);
+  expect(rows.map(({ objective }) => objective)).toEqual(Array(3).fill(Objective.FASTEST));
+});
+
 test('a change adds the version to the form that release 0.2.0 reads, and keeps unknown fields', () => {
   const store = open(releasedWith({ project: 'P-7' }));
-  store.change({ note: '加急' });
+  store.remove([released.lines[0]]);
 
   const { requestId } = store.get();
   expect(requestId).not.toBe(released.requestId);
-  expect(JSON.parse(stored())).toEqual({ ...released, version: 1, project: 'P-7', note: '加急', requestId });
+  expect(JSON.parse(stored())).toEqual({
+    ...released,
+    version: 1,
+    project: 'P-7',
+    lines: released.lines.slice(1),
+    requestId,
+  });
   expect(new BasketStore(KEY).get()).toEqual(store.get());
 });
 
 test('a page of release 0.2.0 and a new page take turns', () => {
-  const store = new BasketStore(KEY);
-  const first = store.put(ITEM);
+  const store = open(withLine({ key: 'first' }));
+  const [first] = store.get().lines;
 
   // That release spreads its changes over what is stored.
   const seen = JSON.parse(stored());
@@ -100,14 +118,12 @@ test.each([
   ['an empty step', 'damaged', withLine({ draft: { steps: [{}] } })],
 ])('%s counts as %s, and stays until it is discarded', (_, reason, text) => {
   const store = open(text);
-  store.change({ title: '新项目' });
-  store.remove([store.put(ITEM)]);
+  store.remove(released.lines);
   expect(store.get()).toMatchObject({ lines: [], unreadable: { reason, text } });
   expect(stored()).toBe(text);
 
   store.discardUnreadable();
-  const line = store.put(ITEM);
-  expect(new BasketStore(KEY).get().lines).toEqual([line]);
+  expect(new BasketStore(KEY).get()).toEqual(EMPTY);
 });
 
 test('a tab that missed an event overwrites nothing', () => {
@@ -117,7 +133,7 @@ test('a tab that missed an event overwrites nothing', () => {
   expect(stored()).toBe(RELEASED);
 
   setStored(NEWER);
-  store.put(ITEM);
+  store.remove(released.lines);
   expect(stored()).toBe(NEWER);
   expect(store.get().unreadable?.reason).toBe('newer');
 });
@@ -128,7 +144,7 @@ test('the basket works in memory while the storage is full', () => {
     throw new DOMException('full', 'QuotaExceededError');
   };
 
-  const added = [store.put(ITEM), store.put(ITEM)];
+  store.remove([released.lines[0]]);
   announce();
-  expect(store.get().lines).toEqual([...released.lines, ...added]);
+  expect(store.get().lines).toEqual(released.lines.slice(1));
 });

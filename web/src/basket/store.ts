@@ -1,12 +1,10 @@
-/** A person's basket. It stays in this browser, shared by its tabs, until it becomes a quotation. */
+/** The basket that an earlier release has left in this browser. It stays until it becomes a purchase. */
 
 import { newRequestId } from '../api/useWrite';
 import { usePerson } from '../auth/session';
 import { loadText, save } from '../lib/storage';
 import { Store, useStore } from '../lib/store';
-import { decode, EMPTY, type Item, type Line, type OpenedBasket, type SavedBasket, VERSION } from './format';
-
-export const LINES_MAX = 20;
+import { decode, EMPTY, type Line, type OpenedBasket, type SavedBasket, VERSION } from './format';
 
 export class BasketStore extends Store<OpenedBasket> {
   /** What the storage held when this page last looked. */
@@ -38,25 +36,10 @@ export class BasketStore extends Store<OpenedBasket> {
   }
 
   /** Does nothing to an unreadable basket. */
-  change(changes: Partial<SavedBasket>): void {
+  remove(removed: Pick<Line, 'key'>[]): void {
     const basket = this.refresh();
-    if (!basket.unreadable) this.write({ ...basket, ...changes, requestId: newRequestId() });
-  }
-
-  /** Replaces the line with this key, or else adds one. */
-  put(item: Item, key = newRequestId()): Line {
-    const line = { ...item, key };
-    const lines = [...this.refresh().lines];
-    const index = lines.findIndex((other) => other.key === key);
-    lines[index < 0 ? lines.length : index] = line;
-
-    this.change({ lines });
-    return line;
-  }
-
-  remove(removed: Line[]): void {
-    const lines = this.refresh().lines.filter(({ key }) => !removed.some((line) => line.key === key));
-    this.change(lines.length > 0 ? { lines } : EMPTY);
+    const lines = basket.lines.filter(({ key }) => !removed.some((line) => line.key === key));
+    if (!basket.unreadable) this.write(lines.length > 0 ? { ...basket, lines, requestId: newRequestId() } : EMPTY);
   }
 
   /** Replaces an unreadable basket with an empty one. */

@@ -10,8 +10,8 @@ export default function BuyerTodoPage(): ReactNode {
     <TodoPage
       actions={
         <ForPlanners>
-          <LinkButton type="primary" to="/quote">
-            {t('New order', '新建订单')}
+          <LinkButton type="primary" to="/purchases/new">
+            {t('New purchase', '新建采购')}
           </LinkButton>
         </ForPlanners>
       }

@@ -1,19 +1,12 @@
-import {
-  AccountBookOutlined,
-  AppstoreOutlined,
-  ClockCircleOutlined,
-  ProfileOutlined,
-  ShoppingCartOutlined,
-  ThunderboltOutlined,
-} from '@ant-design/icons';
+import { AccountBookOutlined, ClockCircleOutlined, ProfileOutlined, ShoppingCartOutlined } from '@ant-design/icons';
 import { lazy, type ReactNode } from 'react';
 import { Route } from 'react-router';
 import { useMay } from '../auth/rights';
-import { useBasket } from '../basket/store';
-import { ENQUIRIES } from '../enquiries/nav';
 import { Duty } from '../gen/millpool/v1/people_pb';
 import { useNavWithTodos } from '../fulfilment/nav';
 import { useBookingWatch } from '../orders/live';
+import { Moved } from '../purchase/Moved';
+import { NEW_PURCHASE } from '../purchase/paths';
 import { useRemoteNav } from '../remote/nav';
 import type { NavItem } from '../shell/area';
 import { AreaRoutes } from '../shell/AreaRoutes';
@@ -22,31 +15,22 @@ import { Frame } from '../shell/Frame';
 import { RiskBanner } from './RiskBanner';
 import './buyer.css';
 
-const BasketPage = lazy(() => import('../basket/BasketPage'));
 const BillingPage = lazy(() => import('../access/OwnBilling'));
-const QuotePage = lazy(() => import('./quote/QuotePage'));
 const HourlyPage = lazy(() => import('../hourly/HourlyPage'));
-const ImportPage = lazy(() => import('./import/ImportPage'));
-const LibraryPage = lazy(() => import('../parts/LibraryPage'));
 const OrdersPage = lazy(() => import('./OrdersPage'));
 const OrderPage = lazy(() => import('../orders/OrderPage'));
 const PlantProfilePage = lazy(() => import('../profile/PlantProfilePage'));
-const QuotationPage = lazy(() => import('../quotations/QuotationPage'));
-const QuotationsPage = lazy(() => import('../quotations/QuotationsPage'));
+const PurchaseList = lazy(() => import('../purchase/PurchaseList'));
+const PurchasePage = lazy(() => import('../purchase/PurchasePage'));
 const SessionsPage = lazy(() => import('./SessionsPage'));
 const SessionPage = lazy(() => import('../remote/SessionPage'));
 const TimesPage = lazy(() => import('../learning/TimesPage'));
 const TodoPage = lazy(() => import('./TodoPage'));
 
 const NAV: NavItem[] = [
-  { to: '/quote', label: (t) => t('Quote', '在线报价'), icon: <ThunderboltOutlined />, duties: [Duty.PLANNER] },
-  { to: '/basket', label: (t) => t('Basket', '采购清单'), icon: <ShoppingCartOutlined />, duties: [Duty.PLANNER] },
-  { to: '/quotations', label: (t) => t('Quotations', '报价单'), icon: null, duties: [Duty.PLANNER], hidden: true },
-  ENQUIRIES,
+  { to: '/purchases', label: (t) => t('Purchases', '采购'), icon: <ShoppingCartOutlined />, duties: [Duty.PLANNER] },
   { to: '/hourly', label: (t) => t('Hourly', '租机时'), icon: <ClockCircleOutlined />, duties: [Duty.PLANNER] },
   { to: '/orders', label: (t) => t('Orders', '我的订单'), icon: <ProfileOutlined /> },
-  { to: '/parts', label: (t) => t('Parts', '零件库'), icon: <AppstoreOutlined />, duties: [Duty.PLANNER] },
-  { to: '/import', label: (t) => t('Import', '批量导入'), icon: null, duties: [Duty.PLANNER], hidden: true },
   {
     to: '/billing',
     label: (t) => t('Billing', '对账'),
@@ -57,20 +41,14 @@ const NAV: NavItem[] = [
 
 export default function Area(): ReactNode {
   useBookingWatch('');
-  const [{ lines }] = useBasket();
-  const nav = NAV.map((item) => (item.to === '/basket' ? { ...item, count: lines.length } : item));
   return (
-    <Frame nav={useNavWithTodos([...nav, useRemoteNav()])} banner={<RiskBanner />}>
-      <AreaRoutes home={useMay(Duty.PLANNER) ? '/quote' : '/orders'}>
+    <Frame nav={useNavWithTodos([...NAV, useRemoteNav()])} banner={<RiskBanner />}>
+      <AreaRoutes home={useMay(Duty.PLANNER) ? NEW_PURCHASE : '/orders'}>
         <Route path="/todo" element={<TodoPage />} />
-        <Route path="/quote" element={<QuotePage />} />
-        <Route path="/basket" element={<BasketPage />} />
-        <Route path="/quotations" element={<QuotationsPage />} />
-        <Route path="/quotations/:number" element={<QuotationPage />} />
+        <Route path="/purchases" element={<PurchaseList />} />
+        <Route path="/purchases/:id" element={<PurchasePage />} />
         <Route path="/plants/:plantId" element={<PlantProfilePage />} />
         <Route path="/hourly" element={<HourlyPage />} />
-        <Route path="/parts" element={<LibraryPage />} />
-        <Route path="/import" element={<ImportPage />} />
         <Route path="/orders" element={<OrdersPage />} />
         <Route path="/orders/:id" element={<OrderPage />} />
         <Route path="/times" element={<TimesPage />} />
@@ -78,6 +56,14 @@ export default function Area(): ReactNode {
         <Route path="/sessions" element={<SessionsPage />} />
         <Route path="/sessions/:id" element={<SessionPage />} />
         <Route path="/planning" element={<OnMemberSide />} />
+        <Route path="/quote" element={<Moved to={NEW_PURCHASE} />} />
+        <Route path="/parts" element={<Moved to={NEW_PURCHASE} view="library" />} />
+        <Route path="/import" element={<Moved to={NEW_PURCHASE} view="table" />} />
+        <Route path="/basket" element={<Moved to="/purchases/basket" />} />
+        <Route path="/quotations" element={<Moved to="/purchases" />} />
+        <Route path="/quotations/:id" element={<Moved to="/purchases/:id" />} />
+        <Route path="/enquiries" element={<Moved to="/purchases" />} />
+        <Route path="/enquiries/:id" element={<Moved to="/purchases/:id" />} />
       </AreaRoutes>
     </Frame>
   );

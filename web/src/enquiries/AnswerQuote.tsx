@@ -44,7 +44,7 @@ function OfferFacts(offer: Offer): ReactNode {
             format.money(totalOf(offer)),
           ],
           [t('Each', '折合单价'), format.money(Math.round(totalOf(offer) / order.quantity))],
-          [t('Promised by', '承诺完工时间'), format.dateTime(option.promisedByS)],
+          [t('Promised by', '承诺交期'), format.dateTime(option.promisedByS)],
           [
             t('After your due date', '晚于期望交期'),
             option.promisedByS > order.dueS && format.duration(option.promisedByS - order.dueS),

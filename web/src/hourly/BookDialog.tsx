@@ -6,7 +6,7 @@ import { useCompany } from '../fulfilment/api';
 import type { BookSlotResponse, FreeSlots, ListSlotsResponse } from '../gen/millpool/v1/slot_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
-import { freshDraft, rememberContact } from '../orders/form/savedDraft';
+import { lastContact, rememberContact } from '../orders/form/lastContact';
 import { Terms } from '../orders/Terms';
 import { Facts } from '../ui/Facts';
 import { FormDialog } from '../ui/FormDialog';
@@ -44,8 +44,8 @@ export function BookDialog({
   const { lengthS, commercialTerms, cancellationFeeFen } = found;
   const { totalFen = 0n, setupFen = 0n } = free.price ?? {};
   const [person, site] = [usePerson(), company.data?.company?.sites[0]];
-  const last = freshDraft(person);
-  const { contactName, contactPhone } = last.contactPhone || !site ? last : site;
+  const last = lastContact(person);
+  const { contactName, contactPhone } = site?.contactPhone ? site : last;
   const rules = [
     { required: true, whitespace: true, message: t('The plant needs this to reach you.', '请填写，以便工厂联系您。') },
   ];

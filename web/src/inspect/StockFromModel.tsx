@@ -7,13 +7,11 @@ import type { Draft, DraftDrawing } from '../orders/form/draft';
 import { useDraftForm } from '../orders/form/Field';
 import { densityOf } from '../orders/form/materials';
 import { Amount } from './Amount';
-import { stockOf } from './fill';
+import { ALLOWANCE_MM, stockOf } from './fill';
 import type { Model } from './findings';
 import { ModelView } from './ModelView';
 import { Unfinished } from './Status';
 import { useInspection } from './useInspection';
-
-const ALLOWANCE_MM = 2;
 
 function StockChoice({ model }: { model: Model }): ReactNode {
   const [t, { draft, change }] = [useT(), useDraftForm()];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { machineStep } from '../orders/form/draft';
 import { pieceS, stockOf, withProgram } from './fill';
-import type { Model, Program, Warning } from './findings';
+import type { Model, Program } from './findings';
 
 const program = {
   machine: 'lathe',
@@ -10,7 +10,6 @@ const program = {
   cycle_high_s: 119,
   axes: 2,
   travel_mm: [20.2, 0, 80],
-  warnings: [] as Warning[],
 } as Program;
 
 test('stock has the allowance on each side', () => {
@@ -46,6 +45,7 @@ test('an incomplete estimate only raises requirements', () => {
   expect(withProgram(steps, 'O1', { ...partial, axes: 5, travel_mm: [5, 9, 5] }, 60)).toMatchObject([
     { className: 'five-axis', axes: '5', program: { travel: { xMm: 21, yMm: 9, zMm: 80 } } },
   ]);
-  const warnings = [{ message: { id: 'nc-long-travel' } }] as Warning[];
-  expect(withProgram(steps, 'O1', { ...partial, travel_mm: [9000, 0, 0], warnings }, 60)).toEqual(steps);
+  expect(withProgram(steps, 'O1', { ...partial, travel_mm: [9000, 0, 0], travel_implausible: true }, 60)).toEqual(
+    steps,
+  );
 });

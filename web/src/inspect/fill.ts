@@ -5,6 +5,8 @@ import { type Draft, type MachineStep, machineStep, type Step } from '../orders/
 import { decimalOf } from '../orders/form/units';
 import type { Model, Program } from './findings';
 
+export const ALLOWANCE_MM = 2;
+
 /** Stock in whole millimetres. The form works out its mass. */
 export function stockOf(model: Model, shape: Draft['shape'], allowanceMm: number): Partial<Draft> {
   // A hundredth of a millimetre is noise, and must not cost a whole one.
@@ -45,8 +47,8 @@ function classFor(before: MachineStep, program: Program): string {
 function travelFor(before: MachineStep, program: Program): { xMm: number; yMm: number; zMm: number } {
   const least = program.incomplete ? before.program?.travel : undefined;
   // An implausible travel would rule out every machine.
-  const isImplausible = program.warnings.some(({ message }) => message.id === 'nc-long-travel');
-  const [x = 0, y = 0, z = 0] = isImplausible ? [] : program.travel_mm.map((mm) => Math.min(Math.ceil(mm), 100_000));
+  const travel = program.travel_implausible ? [] : program.travel_mm;
+  const [x = 0, y = 0, z = 0] = travel.map((mm) => Math.min(Math.ceil(mm), 100_000));
   return { xMm: Math.max(x, least?.xMm ?? 0), yMm: Math.max(y, least?.yMm ?? 0), zMm: Math.max(z, least?.zMm ?? 0) };
 }
 

@@ -23,6 +23,7 @@ export interface Program {
   tools: (number | string)[];
   axes: number;
   travel_mm: Edges;
+  travel_implausible: boolean;
   subprograms: string[];
   incomplete: boolean;
   warnings: Warning[];

@@ -17,12 +17,9 @@ import {
 import { OrbitControls } from 'three/addons/controls/OrbitControls.js';
 import { toCreasedNormals } from 'three/addons/utils/BufferGeometryUtils.js';
 import type { Preview } from './findings';
+import { unpack } from './unpack';
 
 const CREASE_DEGREES = 35;
-
-function unpack(text: string): Uint16Array {
-  return new Uint16Array(Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0)).buffer);
-}
 
 /** Shows a mesh that can be turned and zoomed, and returns the function that removes it. Throws without WebGL 2. */
 export function show(host: HTMLElement, preview: Preview): () => void {

@@ -1,14 +1,17 @@
 import { useState } from 'react';
-import { useSearchParams } from 'react-router';
+import { useNavigate, useSearchParams } from 'react-router';
 
 /** A choice that is kept in the address, so that it can be linked to and survives a reload. */
 export function useParam(name: string, fallback = ''): [string, (value?: string) => void] {
-  const [params, setParams] = useSearchParams();
+  const [params] = useSearchParams();
+  const navigate = useNavigate();
   const set = (value?: string): void => {
     const next = new URLSearchParams(location.search);
     if (value && value !== fallback) next.set(name, value);
     else next.delete(name);
-    setParams(next, { replace: true });
+
+    // The router's own path lags behind the address.
+    void navigate({ pathname: location.pathname, search: `${next}` }, { replace: true });
   };
   return [params.get(name) ?? fallback, set];
 }

@@ -1,9 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { Alert, Button, Modal } from 'antd';
 import { lazy, type ReactNode, Suspense } from 'react';
-import { useNavigate } from 'react-router';
 import { useWrite } from '../api/useWrite';
-import { usePerson } from '../auth/session';
 import { billingService } from '../billing/api';
 import { fulfilmentService } from '../fulfilment/api';
 import { Consequences, Previewed } from '../fulfilment/Consequences';
@@ -11,16 +9,17 @@ import { useStepPreview } from '../fulfilment/preview';
 import { type Booking, BookingStatus } from '../gen/millpool/v1/booking_pb';
 import { Cargo, type Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
 import { OvertimePayer } from '../gen/millpool/v1/overtime_pb';
+import { TimesSource } from '../gen/millpool/v1/quotation_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { useParam } from '../lib/useParam';
 import { useOvertime } from '../overtime/api';
+import { useStartPurchase } from '../purchase/start';
 import { Loaded } from '../ui/Loaded';
 import { ProblemAlert } from '../ui/ProblemAlert';
 import { bookingService } from './api';
 import { DeliveryDialog } from './DeliveryDialog';
 import { reorderOf } from './form/draft';
-import { savedDraft } from './form/savedDraft';
 import { usePermissions } from './permissions';
 import { hasBegun, isOpen } from './status';
 
@@ -131,7 +130,7 @@ function CancelDialog({ booking, fulfilment, onClose }: Props & { onClose: () =>
 
 /** Reorder, amend and cancel, as far as the role and the order's status allow. */
 export function OrderActions({ booking, fulfilment }: Props): ReactNode {
-  const [t, person, navigate, { isBuyer, mayAct }] = [useT(), usePerson(), useNavigate(), usePermissions()];
+  const [t, start, { isBuyer, mayAct }] = [useT(), useStartPurchase(), usePermissions()];
   const [dialog, setDialog] = useParam('dialog');
   const close = (): void => setDialog(undefined);
   const isSlot = Boolean(booking.order?.options?.slot);
@@ -143,8 +142,7 @@ export function OrderActions({ booking, fulfilment }: Props): ReactNode {
 
   function reorder(): void {
     const makers = booking.delivery && [...new Set(booking.assignments.map(({ plantId }) => plantId))].slice(0, 16);
-    savedDraft(person).set(reorderOf(booking.order!, makers));
-    void navigate('/quote');
+    start({ rows: [{ draft: reorderOf(booking.order!, makers), timesSource: TimesSource.EARLIER_ORDER }] });
   }
 
   return (

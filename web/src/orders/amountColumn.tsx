@@ -10,7 +10,7 @@ function chargeOf(booking: Booking): bigint | undefined {
   return booking.chargedFen ?? (booking.status === BookingStatus.COMPLETED ? undefined : 0n);
 }
 
-function amountOf(booking: Booking): number {
+export function amountOf(booking: Booking): number {
   return Number(chargeOf(booking) ?? booking.promise?.price?.totalFen ?? 0);
 }
 

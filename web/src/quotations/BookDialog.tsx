@@ -3,44 +3,22 @@ import { Alert, Button, Modal } from 'antd';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { isTransient, type Problem, problemOf } from '../api/problem';
 import { useWrite } from '../api/useWrite';
-import { usePerson } from '../auth/session';
-import { useCompany } from '../fulfilment/api';
-import { Handover } from '../gen/millpool/v1/fulfilment_terms_pb';
-import type { LineResult, PricedLine, Quotation } from '../gen/millpool/v1/quotation_pb';
+import type { Purchase } from '../gen/millpool/v1/purchase_pb';
+import type { BookQuotationResponse, LineResult, PricedLine, Quotation } from '../gen/millpool/v1/quotation_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
-import type { Draft } from '../orders/form/draft';
-import { DraftContext, DraftField } from '../orders/form/Field';
-import { freshDraft, rememberContact } from '../orders/form/savedDraft';
+import { Notes } from '../orders/Notes';
 import { Refusal } from '../orders/Refusal';
 import { Terms } from '../orders/Terms';
+import { purchaseService } from '../purchase/api';
+import { useContactForm } from '../purchase/contact';
 import { notify } from '../ui/Notice';
 import { ProblemAlert } from '../ui/ProblemAlert';
-import { chosenOf, quotationService } from './api';
+import { chosenOf, quotationService, useQuotation } from './api';
 import { BookLine } from './BookLine';
-import { useLineWords } from './line';
+import { deliveryAreas, useLineWords } from './line';
 import { PriceChange } from './PriceChange';
-
-/** The order's name for each field of the form. */
-const SAVED = { contactName: 'contactName', contactPhone: 'contactPhone', address: 'deliveryAddress' } as const;
-
-/** The contact that is saved with the lines, or else that of the last order or the company, under what is typed. */
-function useContact({ basket }: Quotation): [Draft, (changes: Partial<Draft>) => void] {
-  const [last, site] = [freshDraft(usePerson()), useCompany().data?.company?.sites[0]];
-  const [typed, setTyped] = useState<Partial<Draft>>({});
-  const usual = site && !last.address && !last.contactPhone ? site : last;
-  const initial = (name: keyof typeof SAVED): string => {
-    const saved = new Set(basket!.lines.flatMap(({ order }) => order?.details?.[SAVED[name]] || []));
-    // An empty field leaves each line its own.
-    return saved.size > 1 ? '' : [...saved][0] || usual[name] || last[name];
-  };
-  const contact = {
-    address: initial('address'),
-    contactName: initial('contactName'),
-    contactPhone: initial('contactPhone'),
-  };
-  return [{ ...last, ...contact, ...typed }, (changes) => setTyped({ ...typed, ...changes })];
-}
+import './quotations.css';
 
 function Failure({ problem }: { problem: Problem }): ReactNode {
   const t = useT();
@@ -75,14 +53,25 @@ function Refused({ results, lines }: { results: LineResult[]; lines: PricedLine[
   );
 }
 
-/** Books a quotation's open lines, at no more than the prices that it shows. The server books each line once. */
-export function BookDialog({ quotation, onClose }: { quotation: Quotation; onClose: () => void }): ReactNode {
-  const [t, format, person, [draft, change]] = [useT(), useFormat(), usePerson(), useContact(quotation)];
+interface Closing {
+  onClose: () => void;
+  /** By default the dialog closes. */
+  onBooked?: () => void;
+}
+
+function Review({
+  quotation,
+  purchase,
+  onClose,
+  onBooked = onClose,
+}: Closing & { quotation: Quotation; purchase?: Purchase }): ReactNode {
+  const t = useT();
+  const format = useFormat();
   const [{ number }, { lines }] = [quotation, quotation.basket!];
   const [quantities, setQuantities] = useState(
     lines.map(chosenOf).map(({ price, quantity }) => (price ? quantity : 0)),
   );
-  const [[isTried, setTried], [results, setResults]] = [useState(false), useState<LineResult[]>()];
+  const [results, setResults] = useState<LineResult[]>();
   const choices = quantities.flatMap((quantity, index) =>
     quantity && !lines[index]!.booking ? { index, quantity } : [],
   );
@@ -97,42 +86,38 @@ export function BookDialog({ quotation, onClose }: { quotation: Quotation; onClo
   });
   const current = choices.length > 0 && !query.isFetching && !query.error ? query.data : undefined;
   const offers = current?.lines.flatMap(({ offer }) => offer ?? []) ?? [];
-  const write = useWrite(
-    ({ contactName, contactPhone, address }: Draft) =>
-      quotationService.bookQuotation({
-        number,
-        offers,
-        contactName: contactName.trim(),
-        contactPhone: contactPhone.trim(),
-        deliveryAddress: address.trim(),
-      }),
+  const orders = choices.map(({ index }) => lines[index]!.order!);
+  const form = useContactForm(orders, purchase?.number ?? '', !!purchase?.rows.some(({ booking }) => booking));
+  const write = useWrite<void, BookQuotationResponse>(
+    send,
     ({ reason }) => reason === 'REVISION_MISMATCH' && void query.refetch(),
   );
-  const lacks = (name: keyof typeof SAVED, index: number): boolean => {
-    const { options, details } = lines[index]!.order!;
-    return (
-      !details?.[SAVED[name]] && (name === 'address' ? options?.handover === Handover.DELIVER : !!options?.handover)
-    );
-  };
-  const missing = (['contactName', 'contactPhone', 'address'] as const).filter(
-    (name) => !draft[name].trim() && choices.some(({ index }) => lacks(name, index)),
-  );
-  const errors = isTried ? Object.fromEntries(missing.map((name) => [name, t('Required', '必填')])) : {};
   const body = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (write.problem || results) body.current?.firstElementChild?.scrollIntoView({ block: 'nearest' });
   }, [write.problem, results]);
 
+  async function send(): Promise<BookQuotationResponse> {
+    const { address: deliveryAddress, ...contact } = form.contact;
+    const response = await quotationService.bookQuotation({
+      number,
+      offers,
+      reference: form.number,
+      deliveryAddress,
+      ...contact,
+    });
+    await form.keep();
+    return response;
+  }
+
   async function book(): Promise<void> {
-    setTried(true);
-    if (missing.length > 0) return body.current?.querySelector('.draft-grid')?.scrollIntoView({ block: 'center' });
+    if (!form.check()) return;
     setResults(undefined);
-    const response = await write.run(draft);
+    const response = await write.run();
     if (!response) return;
-    rememberContact(person, draft);
     if (response.results.some(({ refusal }) => refusal)) return setResults(response.results);
     notify(t('Your orders are booked.', '下单成功。'));
-    onClose();
+    onBooked();
   }
 
   const total = format.money(current?.totals?.totalFen ?? 0);
@@ -169,12 +154,8 @@ export function BookDialog({ quotation, onClose }: { quotation: Quotation; onClo
             )}
           />
         )}
-        <div className="muted">
-          {t(
-            'These are the current prices. Each part becomes an order of its own.',
-            '以下为当前价格，每个零件各生成一个订单。',
-          )}
-        </div>
+        {form.fields}
+        <Notes notes={deliveryAreas(query.data?.lines.flatMap((line) => line.current ?? []) ?? [])} />
         {lines.map(
           (line, index) =>
             !line.booking && (
@@ -187,20 +168,33 @@ export function BookDialog({ quotation, onClose }: { quotation: Quotation; onClo
               />
             ),
         )}
-        <DraftContext value={{ draft, change, missing, errors }}>
-          <div className="draft-grid">
-            <DraftField name="contactName" label={t('Contact', '联系人')} maxLength={100} />
-            <DraftField name="contactPhone" label={t('Phone or email', '电话或邮箱')} maxLength={100} />
-            <DraftField name="address" label={t('Delivery address', '收货地址')} maxLength={300} wide />
-          </div>
-        </DraftContext>
-        {!draft.address.trim() && lines.some(({ order }) => order?.details?.deliveryAddress) && (
-          <div className="small-print">
-            {t('An empty field keeps what is saved with each part.', '留空的项目沿用各零件已保存的信息。')}
-          </div>
-        )}
         <Terms terms={query.data?.commercialTerms} />
       </div>
     </Modal>
+  );
+}
+
+/** Books a quotation's open lines, at no more than the prices that it shows. The server books each line once. */
+export default function BookDialog({ number, ...closing }: Closing & { number: string }): ReactNode {
+  const t = useT();
+  const { data: quotation, error, refetch } = useQuotation(number);
+  const id = quotation?.purchaseId;
+  const purchase = useQuery({
+    queryKey: ['quoted-purchase', id],
+    queryFn: () => purchaseService.getPurchase({ id }),
+    enabled: !!id,
+    gcTime: 0,
+  });
+
+  if (quotation)
+    return (
+      (!id || purchase.isFetched) && <Review quotation={quotation} purchase={purchase.data?.purchase} {...closing} />
+    );
+  return (
+    error && (
+      <Modal open title={t('Review and book', '确认订单')} footer={null} onCancel={closing.onClose}>
+        <ProblemAlert problem={problemOf(error)} onRetry={() => void refetch()} />
+      </Modal>
+    )
   );
 }

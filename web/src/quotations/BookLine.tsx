@@ -5,6 +5,7 @@ import type { PricedLine, QuantityPrice, RepricedLine } from '../gen/millpool/v1
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { Refusal } from '../orders/Refusal';
+import { promiseName } from '../orders/supplies';
 import { Pill } from '../ui/Pill';
 import { chosenOf } from './api';
 import { Included, LineNotes, QuotedPlants, useLineWords } from './line';
@@ -36,7 +37,7 @@ function Current({ order, repriced }: { order: Order; repriced: RepricedLine }):
         <PriceChange lines={[repriced]} />
       </div>
       <div className="row">
-        {t('Promised by', '承诺完工')} {format.dateTime(current.promisedByS)}
+        {promiseName(order.supplies?.delivery, t)} {format.dateTime(current.promisedByS)}
         {before(({ promisedByS }) => format.date(promisedByS))}
       </div>
       <div className="row">

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { useFulfilmentRules } from '../api/policy';
 import { inCapitals } from '../billing/money';
-import type { PricedBasket, PricedLine, Quotation } from '../gen/millpool/v1/quotation_pb';
+import { type PricedBasket, type PricedLine, type Quotation, TimesSource } from '../gen/millpool/v1/quotation_pb';
 import { useT } from '../i18n';
 import { useServerText } from '../i18n/server';
 import { useFormat } from '../lib/format';
@@ -12,14 +12,35 @@ import { lineTerms, termFacts } from '../orders/termFacts';
 import { PlainTable } from '../ui/PlainTable';
 import { sheetFact as fact } from '../ui/SheetFact';
 import { chosenOf } from './api';
-import { Included, QuotedPlants, useLineWords } from './line';
+import { deliveryAreas, Included, QuotedPlants, useLineWords } from './line';
+import { sourceText } from './source';
 
 const day = (seconds: bigint): string => dayOf(Number(seconds)) || '–';
 
+/** Whether a plant stands by a line's price, and the minutes on which it rests. */
+function Basis({ line: { order, timesSource, confirmedUntilS } }: { line: PricedLine }): ReactNode {
+  const t = useT();
+  const words = useLineWords();
+  const until = day(confirmedUntilS);
+  const open =
+    timesSource === TimesSource.PLANT
+      ? t('Charged by time; the price is not held', '按工时结算，价格未锁定')
+      : t('Not confirmed by a plant', '未经工厂确认');
+
+  return (
+    <div>
+      <b>
+        {confirmedUntilS ? t(`Confirmed: fixed price until ${until}`, `工厂已确认：固定价，有效至 ${until}`) : open}
+      </b>
+      {` · ${sourceText(timesSource, t)}${t(': ', '：')}${words.times(order!)}`}
+    </div>
+  );
+}
+
 /** Each part has a row of figures, and under it a row that says what they include. */
 function Part({ line, position }: { line: PricedLine; position: number }): ReactNode {
-  const [format, words, server, order] = [useFormat(), useLineWords(), useServerText(), line.order!];
-  const { quantity, price, unitPriceFen, promisedByS, plants, notes, refusal } = chosenOf(line);
+  const [format, words, order] = [useFormat(), useLineWords(), line.order!];
+  const { quantity, price, unitPriceFen, promisedByS, plants, refusal } = chosenOf(line);
   return (
     <tbody>
       <tr>
@@ -37,11 +58,9 @@ function Part({ line, position }: { line: PricedLine; position: number }): React
       <tr>
         <td colSpan={5} className="small-print">
           <div>{words.specification(order)}</div>
+          {order.details?.note && <div>{joined(...order.details.note.split('\n'))}</div>}
+          <Basis line={line} />
           {price && <Included order={order} price={price} />}
-          {notes.map(
-            ({ code, text, typedText }) =>
-              code === 'DELIVERY_AREA' && <div key={text}>{server.text(text, typedText)}</div>,
-          )}
           {refusal ? <Refusal refusal={refusal} /> : <QuotedPlants plants={plants} />}
         </td>
       </tr>
@@ -103,27 +122,53 @@ function Totals({ basket: { totals, commercialTerms } }: { basket: PricedBasket 
 /** A quotation as it was saved, for A4 paper. */
 export function Sheet({ quotation }: { quotation: Quotation }): ReactNode {
   const [t, format, basket] = [useT(), useFormat(), quotation.basket!];
-  const { number, createdAtS, issuerName, issuerTaxId, buyerName, title, note } = quotation;
+  const {
+    number,
+    createdAtS,
+    issuerName,
+    issuerTaxId,
+    issuerAddress,
+    paymentDays,
+    purchaseId,
+    buyerName,
+    title,
+    note,
+  } = quotation;
   const [parts, until, blank] = [t('Parts', '报价明细'), day(quotation.keptUntilS), <div className="job-box" />];
+  const server = useServerText();
   const rules = useFulfilmentRules();
   const terms = termFacts(basket.commercialTerms, t, format);
   if (rules?.fairOutcomes) terms.push(lineTerms(t));
 
+  const areas = deliveryAreas(basket.lines.map(chosenOf));
   const conditions = [
+    t('Amounts are in CNY. Unit prices are rounded.', '金额以人民币计。单价经四舍五入，以金额为准。'),
+    basket.lines.some(({ confirmedUntilS }) => confirmedUntilS) &&
+      t(
+        'A confirmed price holds until the date shown, and is charged for good pieces.',
+        '工厂已确认的价格在注明日期前有效，按合格件数结算。',
+      ),
+    basket.lines.some(({ confirmedUntilS }) => !confirmedUntilS) &&
+      t(
+        'An unconfirmed amount assumes the minutes shown. The time used is charged, up to that amount. The plant may propose other times and a higher price, which you can refuse.',
+        '未确认的金额按所列工时计算，按实际工时结算且不超过该金额。工厂接单前可能提出调整工时和价格，您可以拒绝。',
+      ),
     t(
-      'Amounts are in CNY, and are upper limits: machining is charged by the time used. Unit prices are rounded.',
-      '金额以人民币计，为结算上限，加工费按实际工时结算。单价经四舍五入，以金额为准。',
+      `This quotation is kept until ${until}, and reserves no machine time. Any change in a price or a date is shown before you book.`,
+      `本单保留至 ${until}，不占用产能。价格或交期如有变动，下单前将先行提示。`,
     ),
+    paymentDays > 0 &&
+      t(
+        `Payment: by bank transfer, within ${paymentDays} days of the monthly statement.`,
+        `付款方式：月结，出具对账单后 ${paymentDays} 天内银行转账。`,
+      ),
+    ...areas.map(({ text, typedText }) => server.text(text, typedText)),
     t(
-      `This quotation holds neither prices nor machine time. It can be booked until ${until} at the price and date that apply when you book; any change is shown first.`,
-      `本报价不锁定价格和产能。${until} 前可凭本单下单，价格和交期以下单时为准，如有变动将先行提示。`,
-    ),
-    t(
-      'A promised date is when the parts are ready to leave the plant.',
-      '承诺完工日期指成品可发货的日期，不含在途时间。',
+      'With delivery, the promised date is the arrival. Otherwise it is when the parts are ready to leave the plant.',
+      '包送货的，承诺交期为到货日期；其余为成品可发货的日期。',
     ),
     ...terms.map((term) => term.join(t(': ', '：'))),
-  ];
+  ].filter((text) => text !== false);
   return (
     <article className="job-sheet quotation-sheet" aria-label={t('Quotation', '报价单')}>
       <header>
@@ -148,8 +193,9 @@ export function Sheet({ quotation }: { quotation: Quotation }): ReactNode {
           ),
           true,
         )}
+        {issuerAddress && fact(t('Address, phone', '地址、电话'), issuerAddress, true)}
         {fact(t('To', '客户名称'), buyerName, !title)}
-        {title && fact(t('Title', '项目名称'), title)}
+        {title && fact(purchaseId ? t('Purchase', '采购单号') : t('Title', '项目名称'), title)}
         {note && fact(t('Buyer’s note', '客户备注'), note, true)}
       </dl>
       <h3>{parts}</h3>
@@ -165,7 +211,7 @@ export function Sheet({ quotation }: { quotation: Quotation }): ReactNode {
                 t('Pieces', '数量'),
                 t('Unit price', '含税单价'),
                 t('Amount', '含税金额'),
-                t('Promised by', '承诺完工'),
+                t('Promised by', '承诺交期'),
               ].map((name) => (
                 <th key={name} scope="col" className="number">
                   {name}
@@ -188,6 +234,7 @@ export function Sheet({ quotation }: { quotation: Quotation }): ReactNode {
           ))}
         </ol>
         <dl>
+          {fact(t('Issuer’s seal', '报价单位盖章'), blank)}
           {fact(t('Requested by, date', '经办人及日期'), blank)}
           {fact(t('Approved by, date', '审批人及日期'), blank)}
         </dl>

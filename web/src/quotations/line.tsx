@@ -1,8 +1,8 @@
-/** A priced part, as the basket, the sheet and the booking dialog show it. */
+/** A priced part, as the purchase, the sheet and the booking dialog show it. */
 
 import { Fragment, type ReactNode } from 'react';
 import { classId, useCatalogue } from '../api/catalogue';
-import type { Order, Price } from '../gen/millpool/v1/booking_pb';
+import type { Note, Operation, Order, Price } from '../gen/millpool/v1/booking_pb';
 import type { QuantityPrice, QuotedPlant } from '../gen/millpool/v1/quotation_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
@@ -13,18 +13,49 @@ import { stockText } from '../orders/stock';
 import { scopeOf } from '../orders/supplies';
 import { partName } from '../parts/name';
 import { PlantLink } from '../profile/PlantLink';
+import { purchaseIdOf } from '../purchase/paths';
 
-export function useLineWords(): Record<'name' | 'specification', (order: Order) => string> {
+export function useLineWords(): Record<'name' | 'making' | 'specification' | 'times', (order: Order) => string> {
+  const t = useT();
+  const format = useFormat();
   const names = useCatalogue();
   const outside = (steps: string): string[] => (steps ? steps.split(' + ').map(names.outsideStepName) : []);
   const route = (order: Order): string[] => [
     ...outside(order.outsideStepBefore),
     ...order.route.flatMap((step) => [names.className(classId(step)), ...outside(step.outsideStep)]),
   ];
+
+  function name(order: Order): string {
+    // A purchase's rows all have its number as their reference.
+    const own = joined(!purchaseIdOf(order) && order.reference, partName(order.details));
+    return own || order.details?.drawings[0]?.name || names.materialName(order.material);
+  }
+
+  function making(order: Order): string {
+    return joined(order.size && `${t('Blank', '毛坯')} ${stockText(order)}`, route(order).join(' → '));
+  }
+
+  function stepTimes(step: Operation): string {
+    const seconds = [step.runMsPerPiece / 1000 || step.runSPerPiece, step.runSPerLot, step.setupS];
+    const [piece, lot, setup] = seconds.map((value) => value > 0 && format.number(value / 60, 2));
+    const times = [
+      piece && t(`${piece} min each`, `每件 ${piece} 分钟`),
+      lot && t(`${lot} min per lot`, `整批 ${lot} 分钟`),
+      setup && t(`setup ${setup} min`, `调机 ${setup} 分钟`),
+    ];
+    return `${names.className(classId(step))} ${times.filter(Boolean).join(t(', ', '，'))}`;
+  }
+
   return {
-    name: ({ reference, details, material }) =>
-      joined(reference, partName(details)) || details?.drawings[0]?.name || names.materialName(material),
-    specification: (order) => joined(names.materialName(order.material), stockText(order), route(order).join(' → ')),
+    name,
+    making,
+    specification: (order) =>
+      joined(
+        names.materialName(order.material),
+        making(order),
+        order.options?.firstArticle && t('With first-article approval', '含首件确认'),
+      ),
+    times: (order) => order.route.map(stepTimes).join(t('; ', '；')),
   };
 }
 
@@ -39,6 +70,9 @@ export function Included({ order, price }: { order: Order; price: Price }): Reac
       <div>
         {order.supplies?.material &&
           t('The plant supplies the material, so you send nothing. ', '包工包料，无需发料。')}
+        {order.supplies?.delivery &&
+          !price.supplies?.deliveryFen &&
+          t('Delivery costs nothing extra. ', '不另收送货费。')}
         {left && t(`Not included: ${left}.`, `不含${left}。`)}
       </div>
     </>
@@ -60,9 +94,20 @@ export function QuotedPlants({ plants }: { plants: QuotedPlant[] }): ReactNode {
   );
 }
 
-const SHOWN_NOTES = [...PLANT_NOTES, 'LATE', 'TIMES_TOO_SHORT', 'REPEATED_REFERENCE'];
+const SHOWN_NOTES = [
+  ...PLANT_NOTES.filter((code) => code !== 'DELIVERY_AREA'),
+  'LATE',
+  'TIMES_TOO_SHORT',
+  'REPEATED_REFERENCE',
+];
 
-/** Only the notes that could change a decision, because a basket has many lines. */
+/** Only the notes that could change a decision, because a purchase has many lines. */
 export function LineNotes({ tier }: { tier: QuantityPrice | undefined }): ReactNode {
   return <Notes notes={tier?.notes.filter(({ code }) => SHOWN_NOTES.includes(code)) ?? []} />;
+}
+
+/** Each plant's delivery area, once for all lines. */
+export function deliveryAreas(tiers: QuantityPrice[]): Note[] {
+  const notes = tiers.flatMap((tier) => tier.notes).filter(({ code }) => code === 'DELIVERY_AREA');
+  return [...new Map(notes.map((note) => [note.text, note])).values()];
 }

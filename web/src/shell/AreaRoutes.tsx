@@ -12,8 +12,6 @@ const Account = lazy(() => import('../auth/Account'));
 const TeamPage = lazy(() => import('../access/TeamPage'));
 const CompanyPage = lazy(() => import('../company/CompanyPage'));
 const DeliveryNotePage = lazy(() => import('../fulfilment/DeliveryNotePage'));
-const EnquiriesPage = lazy(() => import('../enquiries/EnquiriesPage'));
-const EnquiryPage = lazy(() => import('../enquiries/EnquiryPage'));
 const ReceiptPage = lazy(() => import('../fulfilment/ReceiptPage'));
 
 /** A buyer starts at its to-do list, which only the fulfilment rules fill. */
@@ -35,8 +33,6 @@ export function AreaRoutes({ home, children }: { home: string; children: ReactNo
       {mayEdit && <Route path="/company" element={<CompanyPage />} />}
       {isAdmin && <Route path="/team" element={<TeamPage />} />}
       <Route path="/delivery-notes/:booking/:id" element={<DeliveryNotePage />} />
-      <Route path="/enquiries" element={<EnquiriesPage />} />
-      <Route path="/enquiries/:id" element={<EnquiryPage />} />
       <Route path="/receipts/:booking/:id" element={<ReceiptPage />} />
       {children}
       <Route path="*" element={<NotFound />} />

@@ -2,16 +2,6 @@ import type { ReactNode } from 'react';
 import { useT } from '../../i18n';
 import { DraftField } from './Field';
 
-export const CONTACT_FIELDS: string[] = [
-  'contactName',
-  'contactPhone',
-  'address',
-  'reference',
-  'part',
-  'partRevision',
-  'note',
-];
-
 /** What the plant needs besides the part. None of it affects the quote. */
 export function ContactFields(): ReactNode {
   const t = useT();

@@ -66,12 +66,11 @@ interface Props {
   onChange(drawings: DraftDrawing[]): void;
 }
 
-/** A drop area with the files that have arrived, are on their way or were refused. */
-export function FileFields({ drawings, uploads, onChange, ...drop }: Props): ReactNode {
+/** The files that have arrived, are on their way or were refused. */
+export function FileList({ drawings, uploads, onChange }: Pick<Props, 'drawings' | 'uploads' | 'onChange'>): ReactNode {
   const [t, server] = [useT(), useServerText()];
   return (
-    <div className="draft-fields">
-      <FileDrop multiple {...drop} />
+    <>
       {drawings.map((drawing) => (
         <FileLine
           key={drawing.sha256}
@@ -95,6 +94,16 @@ export function FileFields({ drawings, uploads, onChange, ...drop }: Props): Rea
           </FileLine>
         );
       })}
+    </>
+  );
+}
+
+/** A drop area with its files. */
+export function FileFields({ drawings, uploads, onChange, ...drop }: Props): ReactNode {
+  return (
+    <div className="draft-fields">
+      <FileDrop multiple {...drop} />
+      <FileList drawings={drawings} uploads={uploads} onChange={onChange} />
     </div>
   );
 }

@@ -8,6 +8,8 @@ import './form.css';
 export interface DraftForm extends Pick<Reading, 'missing' | 'errors'> {
   draft: Draft;
   change(changes: Partial<Draft>): void;
+  /** The machine classes to choose from; by default, the catalogue's. */
+  classIds?: string[];
 }
 
 export const DraftContext = createContext<DraftForm | undefined>(undefined);

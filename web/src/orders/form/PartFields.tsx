@@ -2,13 +2,13 @@ import { Radio } from 'antd';
 import type { ReactNode } from 'react';
 import { useCatalogue } from '../../api/catalogue';
 import { useT } from '../../i18n';
-import { CatalogueInput } from './CatalogueInput';
 import type { Draft } from './draft';
-import { DraftField, Field, TextField, useDraftForm } from './Field';
+import { DraftField, TextField, useDraftForm } from './Field';
+import { MaterialField } from './MaterialField';
 import { estimateMassKg } from './materials';
 
-/** Material, stock, quantity and due date. */
-export function PartFields({ isStockOnly }: { isStockOnly?: boolean }): ReactNode {
+/** The blank's shape, size and mass. */
+export function StockFields(): ReactNode {
   const [t, { materials }, { draft, change }] = [useT(), useCatalogue(), useDraftForm()];
   const estimate = estimateMassKg(draft, materials);
   const edge = { kind: 'number', unit: 'mm' } as const;
@@ -23,17 +23,6 @@ export function PartFields({ isStockOnly }: { isStockOnly?: boolean }): ReactNod
   return (
     <div className="draft-fields">
       <div className="draft-grid">
-        <Field name="material" label={t('Material', '材料')}>
-          {(control) => (
-            <CatalogueInput
-              {...control}
-              entries={materials}
-              value={draft.material}
-              placeholder={t('6061, 304, steel…', '6061、45钢、不锈钢…')}
-              onChange={(material) => change({ material })}
-            />
-          )}
-        </Field>
         <div className="draft-field">
           <span aria-hidden>{t('Stock', '毛坯')}</span>
           <Radio.Group
@@ -48,17 +37,6 @@ export function PartFields({ isStockOnly }: { isStockOnly?: boolean }): ReactNod
             onChange={({ target }) => change({ shape: target.value as Draft['shape'] })}
           />
         </div>
-      </div>
-      <div className="draft-grid thirds">
-        {draft.shape === 'round' && <DraftField name="diameter" label={t('Diameter', '直径')} {...edge} />}
-        <DraftField name="length" label={t('Length', '长')} {...edge} />
-        {draft.shape === 'block' && <DraftField name="width" label={t('Width', '宽')} {...edge} />}
-        {draft.shape === 'block' && <DraftField name="height" label={t('Height', '高')} {...edge} />}
-      </div>
-      <div className="draft-grid with-date">
-        {!isStockOnly && (
-          <DraftField name="quantity" label={t('Quantity', '数量')} kind="number" unit={t('pcs', '件')} />
-        )}
         <TextField
           name="massKg"
           label={t('Mass each', '单重')}
@@ -69,8 +47,32 @@ export function PartFields({ isStockOnly }: { isStockOnly?: boolean }): ReactNod
           hint={massHint}
           onChange={(massKg) => change({ massKg })}
         />
-        {!isStockOnly && <DraftField name="due" label={t('Due date', '期望交期')} kind="date" />}
       </div>
+      <div className="draft-grid thirds">
+        {draft.shape === 'round' && <DraftField name="diameter" label={t('Diameter', '直径')} {...edge} />}
+        <DraftField name="length" label={t('Length', '长')} {...edge} />
+        {draft.shape === 'block' && <DraftField name="width" label={t('Width', '宽')} {...edge} />}
+        {draft.shape === 'block' && <DraftField name="height" label={t('Height', '高')} {...edge} />}
+      </div>
+    </div>
+  );
+}
+
+/** Material, stock, quantity and due date. */
+export function PartFields({ isStockOnly }: { isStockOnly?: boolean }): ReactNode {
+  const t = useT();
+  return (
+    <div className="draft-fields">
+      {isStockOnly ? (
+        <MaterialField />
+      ) : (
+        <div className="draft-grid with-date">
+          <MaterialField />
+          <DraftField name="quantity" label={t('Quantity', '数量')} kind="number" unit={t('pcs', '件')} />
+          <DraftField name="due" label={t('Due date', '期望交期')} kind="date" />
+        </div>
+      )}
+      <StockFields />
     </div>
   );
 }

@@ -15,7 +15,7 @@ function countOperations(steps: Step[]): number {
 
 /** The route's operations and outside steps, in order. A plant does not choose what the price includes. */
 export function RouteFields({ isForPlant }: { isForPlant?: boolean }): ReactNode {
-  const [t, { draft, change }] = [useT(), useDraftForm()];
+  const [t, { draft, change, classIds }] = [useT(), useDraftForm()];
   const { steps } = draft;
   const operations = countOperations(steps);
   const splice = (index: number, count: number, ...added: Step[]): void =>
@@ -63,7 +63,7 @@ export function RouteFields({ isForPlant }: { isForPlant?: boolean }): ReactNode
         <Button
           icon={<PlusOutlined aria-hidden />}
           disabled={operations >= OPERATIONS_MAX}
-          onClick={() => splice(steps.length, 0, machineStep())}
+          onClick={() => splice(steps.length, 0, machineStep(classIds && { className: classIds[0] }))}
         >
           {t('Add operation', '添加工序')}
         </Button>

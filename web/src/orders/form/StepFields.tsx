@@ -20,7 +20,9 @@ interface Props<S> {
 type TextKey = 'runMin' | keyof typeof OPERATION;
 
 export function MachineStepFields({ at, step, onChange }: Props<MachineStep>): ReactNode {
-  const [t, { classes }] = [useT(), useCatalogue()];
+  const t = useT();
+  const { classIds } = useDraftForm();
+  const classes = useCatalogue().classes.filter(({ id }) => !classIds || classIds.includes(id));
   const bind = (key: TextKey) => ({
     name: `${at}.${key}`,
     value: step[key],

@@ -5,7 +5,7 @@ import { type Problem, problemOf } from '../../api/problem';
 import { persistently } from '../../api/retry';
 import { DrawingSchema } from '../../gen/millpool/v1/booking_pb';
 import { isCreoVersion, isProgram } from '../../inspect/files';
-import type { Store } from '../../lib/store';
+import { Store, useStore } from '../../lib/store';
 import type { Draft, DraftDrawing } from './draft';
 
 const DRAWINGS = 'pdf step stp dxf png jpg jpeg gif webp bmp tif tiff';
@@ -71,39 +71,60 @@ export function uploadDrawing(
   return persistently(() => post(file, signal, onProgress), signal);
 }
 
-/** Uploads drawings, and adds each to the draft when it has arrived. */
-export function useUploads<D extends Pick<Draft, 'drawings'>>(store: Store<D>, max = DRAWINGS_MAX): Uploads {
-  const [list, setList] = useState<Upload[]>([]);
-  const running = list.filter(({ failure }) => !failure).length;
-
-  function remove({ cancel }: Upload): void {
-    cancel.abort();
-    setList((all) => all.filter((other) => other.cancel !== cancel));
+/** Uploads drawings, and adds each to its owner's when it has arrived. */
+export class UploadQueue extends Store<Upload[]> implements Uploads {
+  constructor(
+    private readonly drawings: () => DraftDrawing[],
+    private readonly setDrawings: (drawings: DraftDrawing[]) => void,
+    readonly max = DRAWINGS_MAX,
+  ) {
+    super([]);
   }
 
-  async function send(upload: Upload): Promise<void> {
-    const { file, cancel } = upload;
-    const update = (changes: Partial<Upload>): void =>
-      setList((all) => all.map((other) => (other.cancel === cancel ? { ...other, ...changes } : other)));
-    try {
-      const drawing = await uploadDrawing(file, cancel.signal, (share) => update({ share }));
-      const others = store.get().drawings.filter(({ sha256 }) => sha256 !== drawing.sha256);
-      store.set({ ...store.get(), drawings: [...others, drawing] });
-      remove(upload);
-    } catch (error) {
-      update({ failure: problemOf(error) });
-    }
+  get list(): Upload[] {
+    return this.get();
   }
 
-  function add(files: File[]): void {
-    let free = max - store.get().drawings.length - running;
+  get isBusy(): boolean {
+    return this.list.some(({ failure }) => !failure);
+  }
+
+  readonly add = (files: File[]): void => {
+    const running = this.list.filter(({ failure }) => !failure);
+    let free = this.max - this.drawings().length - running.length;
     const added = files.map((file): Upload => {
       const failure = objectionTo(file) ?? (free-- > 0 ? undefined : 'count');
       return { file, cancel: new AbortController(), share: 0, failure };
     });
-    setList((all) => [...all.filter(({ failure }) => !failure), ...added]);
-    added.filter(({ failure }) => !failure).forEach((upload) => void send(upload));
-  }
 
-  return { list, max, isBusy: running > 0, add, remove };
+    this.set([...running, ...added]);
+    added.filter(({ failure }) => !failure).forEach((upload) => void this.send(upload));
+  };
+
+  readonly remove = ({ cancel }: Upload): void => {
+    cancel.abort();
+    this.set(this.list.filter((other) => other.cancel !== cancel));
+  };
+
+  private async send(upload: Upload): Promise<void> {
+    const { file, cancel } = upload;
+    const update = (changes: Partial<Upload>): void =>
+      this.set(this.list.map((other) => (other.cancel === cancel ? { ...other, ...changes } : other)));
+
+    try {
+      const drawing = await uploadDrawing(file, cancel.signal, (share) => update({ share }));
+      this.setDrawings([...this.drawings().filter(({ sha256 }) => sha256 !== drawing.sha256), drawing]);
+      this.remove(upload);
+    } catch (error) {
+      update({ failure: problemOf(error) });
+    }
+  }
+}
+
+/** The uploads of a form's draft. */
+export function useUploads<D extends Pick<Draft, 'drawings'>>(store: Store<D>, max = DRAWINGS_MAX): Uploads {
+  const setDrawings = (drawings: DraftDrawing[]): void => store.set({ ...store.get(), drawings });
+  const [queue] = useState(() => new UploadQueue(() => store.get().drawings, setDrawings, max));
+  useStore(queue);
+  return queue;
 }

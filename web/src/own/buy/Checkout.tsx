@@ -18,7 +18,7 @@ import { useFormat } from '../../lib/format';
 import { Store, useStore } from '../../lib/store';
 import type { Contact, DraftDrawing } from '../../orders/form/draft';
 import { FileFields } from '../../orders/form/DrawingFields';
-import { freshDraft, rememberContact } from '../../orders/form/savedDraft';
+import { lastContact, rememberContact } from '../../orders/form/lastContact';
 import { useUploads } from '../../orders/form/uploads';
 import { Notes } from '../../orders/Notes';
 import { Terms } from '../../orders/Terms';
@@ -135,7 +135,7 @@ export function Checkout({ address, steps, onBack, onRequote, onBooked, ...quote
   const [price, ownDate, last] = [
     format.money(option?.price?.totalFen ?? 0),
     format.dateTime(quote.ownCompletesAtS),
-    freshDraft(person),
+    lastContact(person),
   ];
   const pieces = quote.order?.quantity;
   const bought = steps

@@ -1,0 +1,54 @@
+import { lazy, type ReactNode, useEffect, useState } from 'react';
+import { useParams } from 'react-router';
+import { useCatalogue, useCatalogueQuery } from '../api/catalogue';
+import { useFulfilmentRules, usePolicy } from '../api/policy';
+import { usePerson } from '../auth/session';
+import { NotFound } from '../shell/NotFound';
+import { Loaded } from '../ui/Loaded';
+import { EditorContext } from './context';
+import { type Editor, openEditor } from './model/editor';
+import { PurchaseView } from './PurchaseView';
+
+const EnquiryView = lazy(() => import('../enquiries/EnquiryView'));
+const FromBasket = lazy(() => import('../basket/FromBasket'));
+const QuotationView = lazy(() => import('../quotations/QuotationView'));
+
+interface Opened {
+  id: string;
+  editor: Editor;
+  /** Counts the editors, so that another purchase starts with a fresh view. */
+  serial: number;
+}
+
+function EditedPurchase({ id }: { id: string }): ReactNode {
+  const { companyId, login } = usePerson();
+  const alliance = { materials: useCatalogue().materials, rules: useFulfilmentRules() };
+  const open = (): Editor => openEditor(`${companyId}.${login}`, id, alliance);
+
+  const [opened, setOpened] = useState<Opened>(() => ({ id, editor: open(), serial: 0 }));
+  if (opened.id !== id) {
+    const editor = open();
+    setOpened({ id, editor, serial: opened.serial + Number(editor !== opened.editor) });
+  }
+
+  useEffect(() => {
+    opened.editor.alliance = alliance;
+  });
+
+  const view = <PurchaseView key={opened.serial} id={id} />;
+  return (
+    <EditorContext value={opened.editor}>{id === 'basket' ? <FromBasket>{view}</FromBasket> : view}</EditorContext>
+  );
+}
+
+/** A purchase, a quotation or a single enquiry. The first letter of the id says which. */
+export default function PurchasePage(): ReactNode {
+  const { id = '' } = useParams();
+  const policy = usePolicy();
+  const catalogue = useCatalogueQuery();
+
+  if (id.startsWith('Q')) return <QuotationView number={id} />;
+  if (id.startsWith('q')) return <EnquiryView />;
+  if (!/^(P|new$|basket$)/.test(id)) return <NotFound />;
+  return <Loaded query={policy}>{() => <Loaded query={catalogue}>{() => <EditedPurchase id={id} />}</Loaded>}</Loaded>;
+}
