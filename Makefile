@@ -17,6 +17,8 @@ STRESS_BIN := $(TARGET_DIR)/$(STRESS_PROFILE:dev=debug)
 RELEASE_BIN := $(TARGET_DIR)/release
 WORKSPACE := $(filter --release,--$(TEST_PROFILE)) --locked --workspace
 TESTS := $(WORKSPACE) --tests
+WITH_TOOLS := CARGO=$(CARGO) PATH="$(TARGET_DIR)/tools/bin:$$PATH"
+CARGO_TOOL := CARGO=$(CARGO) .ci/cargo-tool $(TARGET_DIR)/tools
 say = @printf '\n== %s\n'
 
 include testing/tiers.mk deploy/deploy.mk
@@ -96,11 +98,10 @@ CRATES ?= alliance audit cli files locales messages meters metrics node-agent pa
 	$(addprefix agent-,core http modbus mqtt mtconnect opcua remote runtime s7 simulator) \
 	$(addprefix scheduler-,consensus http planner server service store)
 
-semver: setup ## Compare the public Rust items with the last release's (needs cargo-semver-checks) [CRATES="cli solver"]
+semver: setup ## Compare the public Rust items with the last release's [CRATES="cli solver"]
 	$(say) "Rust compatibility"
-	@$(CARGO) semver-checks --version >/dev/null 2>&1 || \
-		{ echo "cargo-semver-checks is missing: cargo install --locked cargo-semver-checks"; exit 1; }
-	@CARGO=$(CARGO) .ci/semver $(RELEASED) $(CRATES)
+	@$(CARGO_TOOL) semver-checks 0.51.0
+	@$(WITH_TOOLS) .ci/semver $(RELEASED) $(CRATES)
 
 web-lint: web-client ## ESLint, Prettier and tsc on the web app
 	$(say) "Web app: lints and types"
@@ -194,8 +195,12 @@ faults-bugs: bins-$(STRESS_PROFILE) faults-setup ## The same with injected fault
 		$(SUDO) $(STRESS_BIN)/millpool-faults --only $${bug%=*} --plant $${bug#*=} --rounds 1; code=$$?; \
 		[ $$code = 1 ] || { echo "$$bug must end with exit code 1, and ended with $$code"; exit 1; }; done
 
-upgrade-test: bins-$(STRESS_PROFILE) ## Rolling upgrade of three nodes under load: make upgrade-test OLD=folder/with/the/previous/binaries
+RELEASED_BIN := $(TARGET_DIR)/released/$(RELEASED)
+
+upgrade-test: OLD ?= $(RELEASED_BIN)
+upgrade-test: bins-$(STRESS_PROFILE) ## Rolling upgrade of three nodes under load, from the last release or from the binaries in OLD=DIR
 	$(say) "Rolling upgrade"
+	@[ "$(OLD)" != "$(RELEASED_BIN)" ] || CARGO=$(CARGO) .ci/released-programs $(RELEASED) $(RELEASED_BIN)
 	@[ -x "$(OLD)/millpool-scheduler" ] && [ -x "$(OLD)/millpool" ] && [ -x "$(OLD)/millpool-node-agent" ] || \
 		{ echo "OLD is '$(OLD)'; set it to a folder with the previous release's millpool-scheduler, millpool and millpool-node-agent"; exit 1; }
 	@$(STRESS_BIN)/millpool-faults --only rolling-upgrade --former "$(OLD)/millpool-scheduler" --former-cli "$(OLD)/millpool" \
@@ -221,10 +226,10 @@ fuzz-build: setup
 	$(say) "Building the fuzzer (our crates with coverage)"
 	@RUSTC_WORKSPACE_WRAPPER=$(CURDIR)/testing/fuzz/instrument $(CARGO) build --profile $(STRESS_PROFILE) --locked --quiet -p millpool-fuzz --features guided
 
-deps: ## Licences and bans of all dependencies (needs cargo-deny)
+deps: ## Licences and bans of all dependencies
 	$(say) "Licences and bans"
-	@$(CARGO) deny --version >/dev/null 2>&1 || { echo "cargo-deny is missing: cargo install --locked cargo-deny"; exit 1; }
-	@$(CARGO) deny --log-level error check licenses bans sources
+	@$(CARGO_TOOL) deny 0.22.3
+	@$(WITH_TOOLS) $(CARGO) deny --log-level error check licenses bans sources
 
 # ---- Benchmarks ----
 
@@ -282,8 +287,8 @@ bench-kernels: ## The solver's kernels, with criterion
 	$(say) "Kernels"
 	@$(CARGO) bench --locked --quiet -p millpool-benches --bench kernels -- $(KERNELS)
 
-bench-web: build web-setup ## Size of the buyer's first page, and speed of the Gantt chart at 10,000 bars
-	@export MILLPOOL_BIN=$(RELEASE_BIN); $(NPM) run --silent bench
+bench-web: build web-setup ## Size of the buyer's first page, speed of the Gantt chart and, with DATA=DIR, of indications
+	@export MILLPOOL_BIN=$(RELEASE_BIN) MILLPOOL_DATA=$(abspath $(DATA)); $(NPM) run --silent bench
 
 bench-tables: ## Time and memory to validate 10,000 spreadsheet rows
 	@$(CARGO) run --release --locked --quiet -p millpool-tables --example validate

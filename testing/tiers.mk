@@ -14,6 +14,16 @@ test-all: lint test $(SLOW_GROUPS) ## lint, test and every slow group
 test-full: ## test-all with the release profile, 200 simulation seeds and the simulation's injected bugs
 	@$(MAKE) --no-print-directory PROFILE=$(STRESS_PROFILE) test-all sim sim-bugs
 
+# The parts of test-all and test-install are listed one by one, so that a run resumes between them.
+RELEASE_CHECKS := deps semver lint test $(SLOW_GROUPS) sim faults upgrade-test bench-overload soak sim-bugs \
+	test-toolchain test-packages test-demo-archive test-proxy test-cargo-install test-systemd test-containers test-monitoring test-windows
+
+release-check: ## Every check of a release, with release binaries; it resumes, and prints one table (root; hours) [CHECKS="sim soak"]
+	@CARGO_TARGET_DIR=$(TARGET_DIR) .ci/release-check $(CHECKS)
+
+release-checks:
+	@echo $(RELEASE_CHECKS)
+
 # The crates whose tests start no cluster, browser or other server.
 CHECKED ?= alliance api-lint audit locales messages parts proto scheduler-planner scheduler-store solver tables
 
@@ -69,7 +79,7 @@ test-injected: setup ## Builds the state machine with injected bugs, which its p
 COMMON_INPUTS := Makefile testing/tiers.mk Cargo.toml Cargo.lock .cargo .config
 WEB_INPUTS := web proto support/locales
 
-test-setup-scripts.inputs := deploy web/scripts node-agent/tests/counterparts
+test-setup-scripts.inputs := .ci deploy web/scripts node-agent/tests/counterparts
 test-protocols.inputs := node-agent proto support/files support/metrics testing/kit testing/fuzz
 test-operations.inputs := scheduler alliance/src cli proto deploy support testing/kit
 test-load.inputs := benches alliance/src deploy/demo scheduler/planner scheduler/service solver cli/src/client proto
