@@ -48,6 +48,7 @@ test('a new member creates a plant, corrects and imports a Chinese machine list,
   const dialog = page.getByRole('dialog');
   await shop.open(page);
   await page.getByLabel('Plant name').fill('沙坪坝一厂');
+  await expect(page.getByLabel('Review new parts only')).toBeChecked();
   await fillSite(page, '沙坪坝');
   await button(page, 'Save as draft').click();
   await expect(page.getByText('Enter two numbers')).toBeVisible();

@@ -45,7 +45,8 @@ test('a draft gets no work until it is complete', async ({ page, start }) => {
   await confirm(page, 'Save');
   await expect(page.getByText('Draft')).toHaveCount(0);
   await book(cluster, buyer, trackedOrder());
-  await expect(page.getByRole('listitem', { name: 'Material not sent' })).toContainText('井口工业园');
+  await page.getByRole('listitem', { name: 'Material not sent' }).getByRole('link', { name: 'Delivery note' }).click();
+  await expect(page.getByRole('article')).toContainText('井口工业园');
 });
 
 test('a plant from the released RPC gets work, with a warning that it has no address', async ({ page, start }) => {

@@ -50,7 +50,7 @@ function Marks({ task, now }: { task: Task; now: number }): ReactNode {
       {isRunning && item.endS < now && <Pill tone="warning">{t('Past its planned end', '已超计划完工时间')}</Pill>}
       {item.overtaken && <Pill tone="bad">{t('Not reported as finished', '未报完工')}</Pill>}
       {item.canStartNow && <Pill tone="good">{t('Can start now', '现在可开工')}</Pill>}
-      {!isBegun(task) && item.frozen && <Pill tone="info">{t('Frozen', '已锁定')}</Pill>}
+      {!isBegun(task) && item.frozen && item.lateS === 0n && <Pill tone="info">{t('Frozen', '已锁定')}</Pill>}
       {!isBegun(task) && item.startS < now && <Pill tone="warning">{t('Due to start', '应开工')}</Pill>}
       {hasNewDrawing(task) && <Pill tone="bad">{t('New drawing', '图纸已升版')}</Pill>}
       {(item.waitsForPart || (!isBegun(task) && !item.canStartNow && task.todo?.isWaiting && !hasNewDrawing(task))) && (
@@ -90,7 +90,7 @@ function MissedPromise({ task: { job, todo } }: { task: Task }): ReactNode {
   const t = useT();
   const atS = todo?.job?.promisedByS || job?.promisedByS || 0n;
   const time = useFormat().dateTime(atS);
-  return atS > 0n && <div className="work-late">{t(`Promised by ${time}`, `承诺 ${time} 前完工`)}</div>;
+  return atS > 0n && <div className="work-late">{t(`Promised by ${time}`, `承诺交期 ${time}`)}</div>;
 }
 
 /** A job's pay, supplies and destination. */
