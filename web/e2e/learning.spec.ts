@@ -30,11 +30,12 @@ test('each role sees what was learned from finished work', async ({ page }) => {
   await openAs(page, cluster, OPERATOR, '/insights?tab=promises');
   await expect(page.getByRole('group', { name: 'Promises kept' })).toContainText('1 / 1');
   await expect(region(page, 'Learned risks')).toContainText(/Long overruns[\d.]+×.*None on record/);
-  await page.getByRole('tab', { name: 'Proofs' }).click();
+  await page.getByText('Gap, bound and proofs').click();
   await button(page, 'Check the plan').click();
   await expect(region(page, 'Each plant’s next day')).toContainText('All other work is fixed');
 
   await page.goto(`${cluster.url}/settings?tab=policy`);
+  await page.getByText('Advanced settings').click();
   await page.getByLabel('Service level').fill('90');
   await page.getByLabel('Plan with learned times').uncheck();
   await expect(page.getByLabel('Overtime limit')).toHaveValue('500');

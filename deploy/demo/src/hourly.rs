@@ -76,13 +76,12 @@ pub(crate) async fn prepare(
 }
 
 /// How to try it.
-pub(crate) fn invitation(cluster: &Cluster, data_dir: &Path) -> String {
+pub(crate) fn invitation(web_url: &str, data_dir: &Path) -> String {
     format!(
         "to try remote operation, sign in as buyer and book an early slot of the SIMULATED machine:\n\n  \
-         {}/hourly?class=five-axis&minutes=480\n\n  \
+         {web_url}/hourly?class=five-axis&minutes=480\n\n  \
          Open the session, send {}, store the job and start it. A simulated machinist releases the\n  \
          program, and consents after your first start has been refused. Sign in as plant to withdraw that consent.\n",
-        cluster.web_url(0),
         data_dir.join(PROGRAM_NAME).display()
     )
 }

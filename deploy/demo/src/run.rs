@@ -76,7 +76,7 @@ async fn play(
             outage = Some(cost);
             if total.is_none() {
                 screen.say(&report::invitation(&stage.cluster.endpoints(), &stage.bin_dir, clock.now_s()));
-                screen.say(&visitor::sign_ins(&stage.cluster));
+                screen.say(&visitor::sign_ins(&stage.web_url));
             }
         }
         tick(stage, screen).await?;

@@ -43,6 +43,8 @@ pub(crate) struct Stage {
     pub(crate) pace: Pace,
     pub(crate) week: Week,
     pub(crate) cluster: Cluster,
+    /// The web app of a follower, because the leader is killed while the visitor looks around.
+    pub(crate) web_url: String,
     pub(crate) agents: Agents,
     pub(crate) operator: Client,
     pub(crate) market: Arc<Market>,
@@ -143,9 +145,12 @@ pub(crate) async fn set_up(
         "the plants' agents are running simulated machines; the alliance's clock runs {} times as fast",
         clock.scale
     ));
-    screen.say(&visitor::sign_ins(&cluster));
+
+    let follower = (cluster.wait_for_leader(PATIENCE).await? + 1) % cluster::NODES;
+    let web_url = cluster.web_url(follower);
+    screen.say(&visitor::sign_ins(&web_url));
     if !has_tour {
-        screen.say(&hourly::invitation(&cluster, &args.data));
+        screen.say(&hourly::invitation(&web_url, &args.data));
     }
     tokio::spawn(hourly::machinist(plant, stopped.clone()));
     let staff = staff::start(&cluster, &alliance, &milling.member_id, clock, stopped.clone())?;
@@ -157,6 +162,7 @@ pub(crate) async fn set_up(
         pace,
         week,
         cluster,
+        web_url,
         agents,
         operator,
         market,

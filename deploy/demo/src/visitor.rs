@@ -166,10 +166,9 @@ pub(crate) async fn waiting_tasks(cluster: &Cluster, member_id: &str) -> anyhow:
 }
 
 /// Where to begin.
-pub(crate) fn sign_ins(cluster: &Cluster) -> String {
+pub(crate) fn sign_ins(web_url: &str) -> String {
     format!(
-        "the web app is ready:\n\n  {}/sign-in?demo=start\n\n  Its banner switches roles. The logins are {}, with the password {PASSWORD}.\n",
-        cluster.web_url(0),
+        "the web app is ready:\n\n  {web_url}/sign-in?demo=start\n\n  Its banner switches roles. The logins are {}, with the password {PASSWORD}.\n",
         LOGINS.map(|(login, ..)| login).join(", ")
     )
 }

@@ -49,11 +49,13 @@ test('the plan, bookings and insights', async ({ page, start }) => {
   await visit(page, `/orders/${shaft.id}`);
   await audit(page, 'order-operator', 'operator /orders/:id', title(page, 'PO-SHAFT'));
   await visit(page, '/insights');
+  await audit(page, 'results', 'operator /insights', 'Production cost');
+  await visit(page, '/insights?tab=cost');
   await audit(page, 'insights-cost', 'operator /insights', region(page, 'Cost and lower bound'));
-  await openTab(page, 'Refused demand');
+  await visit(page, '/insights?tab=refused');
   await audit(page, 'insights-refused', 'operator /insights', row(page, 'Over budget'));
-  await openTab(page, 'Utilisation');
-  await audit(page, 'insights-utilisation', 'operator /insights', 'OEE');
+  await visit(page, '/insights?tab=utilisation');
+  await audit(page, 'insights-utilisation', 'operator /insights', 'What the measures mean');
 });
 
 test('people and applications', async ({ page, start }) => {
@@ -136,6 +138,7 @@ test('system warnings and the policy', async ({ page, start }) => {
   await audit(page, 'cluster-warnings', 'operator /cluster', warning);
 
   await visit(page, '/settings?tab=policy');
+  await page.getByText('Advanced settings').click();
   await page.getByLabel('Price per km').fill('-2');
   await button(page, 'Save policy').click();
   await audit(page, 'policy', 'operator /settings', invalid(page, 'Price per km'));

@@ -128,7 +128,8 @@ function Measures({ of }: { of: ComparePlanResponse }): ReactNode {
   if (of.orders === 0)
     return <div className="empty-note">{t('No work is waiting to start.', '暂无待开工的订单。')}</div>;
 
-  const hours = (seconds: number): string => format.number(seconds / HOUR_S, 1) + t(' h', ' 小时');
+  const hours = (seconds: number): string =>
+    format.number(seconds / HOUR_S, seconds < 10 * HOUR_S ? 1 : 0) + t(' h', ' 小时');
   const yuan = (fen: number): string => `¥${format.number(fen / 100)}`;
 
   return (

@@ -6,7 +6,7 @@ import { promisesNote } from './promises';
 
 test.each([
   [{}, 'Every promise is on track'],
-  [{ bookingsInDoubt: 1 }, '1 on time but in doubt'],
+  [{ bookingsInDoubt: 1 }, ''],
   [{ bookingsAtRisk: 3, bookingsLate: 2 }, '2 late · See the causes'],
 ])('%o reads "%s"', (counts, note) => {
   expect(promisesNote(create(PlanSummarySchema, counts), translators.en)).toBe(note);

@@ -6,8 +6,9 @@ import { joined } from '../../lib/text';
 export function promisesNote({ bookingsAtRisk, bookingsLate, bookingsInDoubt }: PlanSummary, t: Translate): string {
   const note = joined(
     bookingsLate > 0 && t(`${bookingsLate} late`, `其中 ${bookingsLate} 个延期`),
-    bookingsInDoubt > 0 && t(`${bookingsInDoubt} on time but in doubt`, `另有 ${bookingsInDoubt} 个按期把握不足`),
     bookingsAtRisk > 0 && t('See the causes', '查看原因'),
   );
-  return note || t('Every promise is on track', '所有订单均可按承诺完工');
+  if (note || bookingsInDoubt > 0) return note;
+
+  return t('Every promise is on track', '所有订单均可按承诺完工');
 }
