@@ -209,6 +209,7 @@ test('a machinist has one list, and the planner corrects, completes and deletes 
 
   await openAs(page, cluster, PLANNER, '/work');
   const items = page.getByRole('region', { name: 'LATHE 3' }).getByRole('listitem');
+  await button(page, 'Show 1 more').click();
   await expect(items).toHaveText([/PIN.*Own order.*No report needed/, /PO-1.*Start/, /BUSH.*Own order/]);
   await visit(page, '/planning?tab=settings');
   await page.getByRole('radio', { name: 'Reported' }).click();
@@ -277,9 +278,9 @@ test('a machinist has one list, and the planner corrects, completes and deletes 
   await button(row(page, 'Saw'), 'Complete').click();
   const machine = dialog(page, 'Edit machine');
   await pick(page, machine.getByLabel('Machine class'), 'Lathe');
-  for (const label of [/Travel X/, /Travel Y/, /Travel Z/, /^Rate/]) await machine.getByLabel(label).fill('200');
+  for (const label of [/Turning diameter/, /Turning length/, /^Rate/]) await machine.getByLabel(label).fill('200');
   await confirm(machine);
-  await expect(row(page, 'Saw')).toContainText('200 × 200 × 200');
+  await expect(row(page, 'Saw')).toContainText('Φ200 × 200');
 });
 
 test('a block names the own orders that it delays, and one stuck step is bought', async ({ page, start }) => {
