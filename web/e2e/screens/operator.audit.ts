@@ -50,11 +50,12 @@ test('the plan, bookings and insights', async ({ page, start }) => {
   await audit(page, 'order-operator', 'operator /orders/:id', title(page, 'PO-SHAFT'));
   await visit(page, '/insights');
   await audit(page, 'results', 'operator /insights', 'Production cost');
-  await visit(page, '/insights?tab=cost');
+  await page.getByText('Gap, bound and proofs').click();
   await audit(page, 'insights-cost', 'operator /insights', region(page, 'Cost and lower bound'));
-  await visit(page, '/insights?tab=refused');
+  await page.getByText('Refused demand and lost hours').click();
   await audit(page, 'insights-refused', 'operator /insights', row(page, 'Over budget'));
-  await visit(page, '/insights?tab=utilisation');
+  await page.getByText('Price indications and actual times').click();
+  await page.getByText('Utilisation and OEE by plant').click();
   await audit(page, 'insights-utilisation', 'operator /insights', 'What the measures mean');
 });
 
