@@ -74,6 +74,9 @@ pub(crate) struct Args {
     /// Load a year with this many charged bookings, then measure statements, closing a month and memory
     #[arg(long, value_name = "BOOKINGS", group = "run", value_parser = clap::value_parser!(i64).range(1000..=250_000))]
     pub(crate) ledger: Option<i64>,
+    /// Bookings per second while the month closes
+    #[arg(long, value_name = "R", default_value_t = 200, value_parser = clap::value_parser!(u32).range(1..))]
+    pub(crate) booking_rate: u32,
     /// Open this many bookings under the recommended policy, then measure to-do lists
     #[arg(long, value_name = "BOOKINGS", group = "run", value_parser = count(1..=100_000))]
     pub(crate) todo: Option<usize>,

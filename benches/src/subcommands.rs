@@ -71,7 +71,7 @@ const WORKLOADS: &[Workload] = &[
     on_cluster("soak", "Measure memory under a long, steady load", &["seconds"]),
     on_cluster("kills", "Measure failover when the leader is killed", &[]),
     on_cluster("year", "Measure snapshots and restarts with a year's bookings", &["seconds"]),
-    on_cluster("ledger", "Measure statements and the month end", &["seconds"]),
+    on_cluster("ledger", "Measure statements and the month end", &["seconds", "booking_rate"]),
     on_cluster("todo", "Measure to-do lists", &["seconds"]),
     on_cluster("feeds", "Measure the latency and memory of event feeds", &[]),
     on_cluster("agents", "Measure reports from many plants' agents", &["seconds", "scale"]),

@@ -167,7 +167,7 @@ impl History {
         let machine = |k: i64| sample::machine_id(&name(machines[k as usize]));
         let command = Command::Book {
             buyer: PrincipalId::trusted(&name(if number % 10 == 0 { 0 } else { number % BUYERS })),
-            order: finished_part(self.now + DAY).into(),
+            order: Order { reference: format!("PO-{number}"), ..finished_part(self.now + DAY) }.into(),
             terms: Terms::default(),
             placement: (0..2).map(|k| (machine(k), self.now + k * HOUR)).collect(),
             hold_s: 0,

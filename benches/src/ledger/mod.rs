@@ -2,6 +2,7 @@
 //!
 //! The year is restored from a backup, and two nodes join. Added memory is the first node's resident memory after it has served
 //! statements, less that of a node with the same bookings and no ledger.
+//! Both have the travellers and price lines.
 
 mod history;
 
@@ -19,11 +20,9 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 /// How long a node may take.
-const PATIENCE: Duration = Duration::from_secs(120);
+const PATIENCE: Duration = Duration::from_secs(600);
 /// Clients that book while the month closes.
 const CLIENTS: usize = 16;
-/// Their bookings per second.
-const RATE: f64 = 200.0;
 
 pub(crate) async fn run(
     stage: &mut Stage,
@@ -59,7 +58,7 @@ pub(crate) async fn run(
     results.note(format!("two nodes joined in {:.1?}", began.elapsed()));
     millpool_demo::setup::create(&operator, &stage.alliance).await?;
 
-    let pace = Pace::of(args).at(RATE);
+    let pace = Pace::of(args).at(args.booking_rate.into());
     results.add(&pace.name("book"), CLIENTS, &calls::book(stage, pace, CLIENTS).await?);
     let close = async {
         tokio::time::sleep(pace.lasts() - pace.measured * 3 / 4).await;

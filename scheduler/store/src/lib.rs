@@ -1,6 +1,12 @@
-//! The alliance's state machine as the log drives it ([`replica`]), and its mapping to protobuf ([`wire`]).
+//! Connects the alliance's state machine to the Raft log.
+//!
+//! - [`replica`] applies committed entries, and writes and reads snapshots.
+//! - [`wire`] converts between the state machine's types and protobuf.
+//! - [`records`] reads the audit log, from the state and from its archived segments.
+//! - [`clock`] gives the time that each entry carries.
 
 pub mod clock;
+mod encoded;
 pub mod injected;
 pub mod records;
 pub mod replica;

@@ -11,6 +11,7 @@
 //! assert_eq!(message.arg("until"), Some(&Arg::Number(7200)));
 //! ```
 
+mod by_name;
 mod convert;
 mod message;
 mod metadata;

@@ -1,8 +1,8 @@
 //! The message type.
 
+use crate::by_name::ByName;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
-use std::collections::BTreeMap;
 use std::fmt;
 
 /// The value of an argument. In JSON it is a number, a string, an array or an object.
@@ -24,8 +24,8 @@ pub enum Arg {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Message {
     id: Cow<'static, str>,
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub(crate) args: BTreeMap<Cow<'static, str>, Arg>,
+    #[serde(default = "ByName::new", skip_serializing_if = "ByName::is_empty")]
+    pub(crate) args: ByName<Arg>,
     #[serde(skip)]
     english: String,
 }
@@ -33,7 +33,7 @@ pub struct Message {
 impl Message {
     /// A message without arguments. Use [`msg!`](crate::msg) instead, except to decode one.
     pub fn new(id: impl Into<Cow<'static, str>>, english: impl Into<String>) -> Self {
-        Message { id: id.into(), args: BTreeMap::new(), english: english.into() }
+        Message { id: id.into(), args: ByName::new(), english: english.into() }
     }
 
     /// Text that is the same in every language: a user's words, or another system's error.
@@ -59,7 +59,7 @@ impl Message {
     /// Whether it has that mark.
     #[doc(hidden)]
     pub fn is_confirmable(&self) -> bool {
-        self.args.contains_key("confirmable")
+        self.args.get("confirmable").is_some()
     }
 
     /// Replaces the English text.
@@ -91,7 +91,7 @@ impl Message {
 
     /// The arguments, by name.
     pub fn args(&self) -> impl ExactSizeIterator<Item = (&str, &Arg)> {
-        self.args.iter().map(|(name, value)| (name.as_ref(), value))
+        self.args.iter()
     }
 
     /// The bytes of its id, names and texts, plus 16 for each value. Limits on stored messages use it, so it never changes.

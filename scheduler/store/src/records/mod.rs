@@ -10,8 +10,7 @@ pub use prover::Prover;
 use crate::consensus::archive::{Archive, file_name};
 use millpool_alliance::BookingId;
 use millpool_alliance::ledger::{Account, Body, Ledger, LedgerEntry, Record, SEGMENT_RECORDS};
-use millpool_proto::state::v1::SegmentRow;
-use segment::{EVERYONE, SUMMARY_BYTES, Summary};
+use segment::{EVERYONE, Row, SUMMARY_BYTES, Summary};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::ops::Range;
@@ -29,10 +28,11 @@ pub enum Filter<'a> {
 }
 
 impl Filter<'_> {
-    fn admits(self, row: &SegmentRow) -> bool {
+    fn admits(self, row: &Row<'_>) -> bool {
+        let names = |column: &[u8], id: &str| column == id.as_bytes() || column == EVERYONE.as_bytes();
         match self {
-            Filter::Account(Account::Buyer(id)) => row.buyer_id == id.as_str() || row.buyer_id == EVERYONE,
-            Filter::Account(Account::Member(id)) => row.member_id == id.as_str() || row.member_id == EVERYONE,
+            Filter::Account(Account::Buyer(id)) => names(row.buyer_id, id.as_str()),
+            Filter::Account(Account::Member(id)) => names(row.member_id, id.as_str()),
             Filter::Booking(id) => row.booking != 0 && row.booking == id.number(),
             Filter::All | Filter::Account(_) => true,
         }
@@ -68,9 +68,10 @@ impl Records {
         {
             return Ok(Vec::new());
         }
-        let rows = (number * SEGMENT_RECORDS..).zip(segment::rows(&self.archive.content(number)?)?);
+        let content = self.archive.content(number)?;
+        let rows = (number * SEGMENT_RECORDS..).zip(Row::all(&content)?);
         rows.filter(|(index, row)| range.contains(index) && filter.admits(row))
-            .map(|(_, row)| segment::record(row))
+            .map(|(_, row)| row.decode())
             .collect()
     }
 
@@ -89,7 +90,9 @@ impl Records {
         });
         let tail =
             ledger.tail().from(start).map(|(_, record)| record).take_while(move |record| record.index < end);
-        sealed.chain(tail.filter(move |record| filter.admits(&segment::keys(record))).cloned().map(Ok))
+        sealed.chain(
+            tail.filter(move |record| filter.admits(&Row::of(&segment::keys(record)))).cloned().map(Ok),
+        )
     }
 
     /// The entries and annotations of several bookings, in order.
@@ -99,12 +102,13 @@ impl Records {
         let mut found = Vec::new();
 
         for number in 0..ledger.head().segments {
-            if numbers.range(self.summary(number)?.bookings).next().is_none() {
+            let wanted: Vec<u64> = numbers.range(self.summary(number)?.bookings).copied().collect();
+            if wanted.is_empty() {
                 continue;
             }
-            let rows = segment::rows(&self.archive.content(number)?)?;
-            for row in rows.into_iter().filter(|row| numbers.contains(&row.booking)) {
-                found.push(segment::record(row)?);
+            let content = self.archive.content(number)?;
+            for row in Row::all(&content)?.iter().filter(|row| wanted.binary_search(&row.booking).is_ok()) {
+                found.push(row.decode()?);
             }
         }
 

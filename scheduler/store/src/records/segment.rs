@@ -4,6 +4,7 @@
 //! these (u64 each, little endian).
 
 use super::leaf::{self, Side};
+use crate::encoded::{Value, take_field};
 use crate::wire::Mapped;
 use bytes::{Buf as _, Bytes};
 use millpool_alliance::encoding::checksum;
@@ -78,5 +79,75 @@ pub fn rows(content: &Bytes) -> io::Result<Vec<pb::SegmentRow>> {
 
 /// A row's record.
 pub fn record(row: pb::SegmentRow) -> io::Result<Record> {
-    Record::read(pb::Record::decode(row.record)?).map_err(io::Error::other)
+    Row::of(&row).decode()
+}
+
+/// A `SegmentRow` that borrows its columns. A statement looks at every row of a month, and needs few of them.
+#[derive(Debug, Default, PartialEq)]
+pub(super) struct Row<'a> {
+    pub(super) buyer_id: &'a [u8],
+    pub(super) member_id: &'a [u8],
+    pub(super) booking: u64,
+    record: &'a [u8],
+}
+
+impl<'a> Row<'a> {
+    pub(super) fn of(row: &'a pb::SegmentRow) -> Self {
+        Row { buyer_id: &row.buyer_id, member_id: &row.member_id, booking: row.booking, record: &row.record }
+    }
+
+    /// The rows of a segment's content.
+    pub(super) fn all(content: &'a [u8]) -> io::Result<Vec<Self>> {
+        let damaged = || io::Error::new(io::ErrorKind::InvalidData, "a segment's row is damaged");
+        let mut rest = content.get(SUMMARY_BYTES..).unwrap_or_default();
+        let mut rows = Vec::new();
+
+        while !rest.is_empty() {
+            if let (1, Value::Bytes(row)) = take_field(&mut rest).ok_or_else(damaged)? {
+                rows.push(Row::read(row).ok_or_else(damaged)?);
+            }
+        }
+        Ok(rows)
+    }
+
+    fn read(mut rest: &'a [u8]) -> Option<Self> {
+        let mut row = Row::default();
+        while !rest.is_empty() {
+            match take_field(&mut rest)? {
+                (1, Value::Bytes(id)) => row.buyer_id = id,
+                (2, Value::Bytes(id)) => row.member_id = id,
+                (3, Value::Number(booking)) => row.booking = booking,
+                (5, Value::Bytes(record)) => row.record = record,
+                _ => {}
+            }
+        }
+        Some(row)
+    }
+
+    pub(super) fn decode(&self) -> io::Result<Record> {
+        Record::read(pb::Record::decode(self.record)?).map_err(io::Error::other)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn borrowed_rows_follow_the_schema_and_a_cut_is_an_error() {
+        let row = pb::SegmentRow {
+            buyer_id: "bo".into(),
+            member_id: "acme".into(),
+            booking: u64::MAX,
+            leaf_hash: vec![1; 32].into(),
+            record: vec![2; 300].into(),
+        };
+        let mut content = vec![0; SUMMARY_BYTES];
+        content.extend(pb::Segment { rows: vec![row.clone()] }.encode_to_vec());
+
+        assert_eq!(Row::all(&content).unwrap(), [Row::of(&row)]);
+        for length in SUMMARY_BYTES + 1..content.len() {
+            assert!(Row::all(&content[..length]).is_err(), "{length}");
+        }
+    }
 }

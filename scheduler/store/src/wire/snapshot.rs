@@ -4,7 +4,8 @@
 
 use super::convert::{known_format, or_default, present, unless_default};
 use super::{Mapped, answer};
-use millpool_alliance::fulfilment::FulfilmentImage;
+use crate::encoded::take_field;
+use millpool_alliance::fulfilment::{FulfilmentImage, Traveller};
 use millpool_alliance::ledger::LedgerImage;
 use millpool_alliance::parts::PartsImage;
 use millpool_alliance::state::{Agent, Image, Optimisation, Outbox};
@@ -99,9 +100,34 @@ pub fn encode(image: &Image) -> Vec<u8> {
 }
 
 /// Reads a state of a format up to `newest`. What is not understood is an error, never a guess.
-pub fn decode(bytes: &[u8], newest: Format) -> Result<Image, Refusal> {
+pub fn decode(mut bytes: &[u8], newest: Format) -> Result<Image, Refusal> {
     let broken = |e: prost::DecodeError| {
         Refusal::new(Reason::InvalidField, msg!("stored-snapshot-invalid", "snapshot: {e}", e))
     };
-    head::read(pb::State::decode(bytes).map_err(broken)?, newest)
+
+    // Travellers are most of a state, so each chunk's messages are freed before the next is read.
+    let mut state = pb::State::default();
+    let mut chunks: Vec<Result<Vec<Arc<Traveller>>, Refusal>> = Vec::new();
+    while !bytes.is_empty() {
+        state.merge(take_part(&mut bytes)).map_err(broken)?;
+        if let Some(tables) = state.fulfilment.as_mut().filter(|tables| !tables.travellers.is_empty()) {
+            chunks.push(Vec::read(std::mem::take(&mut tables.travellers)));
+        }
+    }
+
+    // An unknown format explains a bad chunk, so it is reported first.
+    let mut image = head::read(state, newest)?;
+    for chunk in chunks {
+        image.fulfilment.travellers.extend(chunk?);
+    }
+    Ok(image)
+}
+
+/// Takes the first field off a message, or everything if its end is unknown.
+fn take_part<'a>(rest: &mut &'a [u8]) -> &'a [u8] {
+    let all = *rest;
+    if take_field(rest).is_none() {
+        *rest = &[];
+    }
+    &all[..all.len() - rest.len()]
 }
