@@ -29,11 +29,8 @@ def answer(client: Client, todo: v1.Todo) -> None:
 
 
 def report_work(client: Client, job: v1.PlantJob) -> None:
-    """Such fast work is implausible, so the reports need `confirmed`."""
+    """Such fast work is implausible, so the reports need `confirmed`. Without a start, the planned time is paid."""
     for step in job.assignments:
-        started = v1.OperationStarted(booking_id=job.booking_id, operation=step.operation)
-        client.report_work(v1.ReportWorkRequest(machine_id=step.machine_id, started=started, confirmed=True))
-
         finished = v1.OperationFinished(booking_id=job.booking_id, operation=step.operation, pieces_good=job.quantity)
         client.report_work(v1.ReportWorkRequest(machine_id=step.machine_id, finished=finished, confirmed=True))
 

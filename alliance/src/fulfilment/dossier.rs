@@ -2,6 +2,7 @@
 //!
 //! The traveller's types are released and cannot grow. A booking follows the fair rules exactly if it has a dossier.
 
+use super::fair_act::FairAction;
 use super::job::Remedy;
 use super::transfer::Stop;
 use crate::base::id::{BookingId, MemberId};
@@ -331,6 +332,15 @@ pub struct NamedStop {
     pub processor: Processor,
 }
 
+/// The step behind a timeline event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TakenStep {
+    /// The event's number.
+    pub event: u32,
+    /// The step.
+    pub action: FairAction,
+}
+
 /// The record of one booking under the fair rules.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Dossier {
@@ -356,6 +366,8 @@ pub struct Dossier {
     pub processors: Vec<NamedStop>,
     /// Oldest first.
     pub claims: Vec<PartyClaim>,
+    /// The timeline's steps that only the fair rules have. From format 19.
+    pub steps: Vec<TakenStep>,
 }
 
 impl Disagreement {
@@ -432,6 +444,7 @@ impl Dossier {
             marks: Vec::new(),
             processors: Vec::new(),
             claims: Vec::new(),
+            steps: Vec::new(),
         }
     }
 

@@ -33,7 +33,7 @@ pub use company::{Alert, Channel, ChannelKind, Company, ReviewRule, Site};
 pub use dossier::{
     CausedPayment, DeferredFee, Delay, Disagreement, DisagreementKind, Dossier, Loss, LotRecord, Mark,
     MarkKind, Movement, MovementKind, NamedStop, PartyClaim, PayLimit, PaymentCause, Processor, Setback,
-    Turn, WaitReason,
+    TakenStep, Turn, WaitReason,
 };
 pub use dossiers::DossierImage;
 pub(crate) use dossiers::{Dossiers, Stored as StoredDossiers};

@@ -147,6 +147,7 @@ fn step(base: &OwnStep, ours: &OwnStep, theirs: &OwnStep) -> OwnStep {
         machines_max: pick(&base.machines_max, &ours.machines_max, &theirs.machines_max),
         needs: pick_each(&base.needs, &ours.needs, &theirs.needs, |a, b| a.resource == b.resource),
         whole_cycles: pick(&base.whole_cycles, &ours.whole_cycles, &theirs.whole_cycles),
+        is_carrier: pick(&base.is_carrier, &ours.is_carrier, &theirs.is_carrier),
     }
 }
 

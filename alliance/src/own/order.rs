@@ -110,6 +110,8 @@ pub struct OwnStep {
     pub whole_cycles: bool,
     /// The shop's own number for it.
     pub number: String,
+    /// It has no work, and only holds the outside step with which a route begins.
+    pub is_carrier: bool,
 }
 
 /// Machines that can do a step, with their times if those differ from the step's.
@@ -316,6 +318,7 @@ impl OwnStep {
             || self.machines_max > 0
             || !self.needs.is_empty()
             || self.whole_cycles
+            || self.is_carrier
             || !self.number.is_empty()
             || self.progress.as_ref().is_some_and(Stated::needs_format_19)
     }

@@ -481,8 +481,13 @@ fn any_extension(r: &mut Rng) -> millpool_alliance::documents::Extension {
             let act = Act::new(BookingId::numbered(r.next()), Action::Counter, any_u32(r));
             let command = Command::Fulfil(Fulfil::Act(act, Default::default()).into());
             Extension::Priced(
-                millpool_alliance::agreement::Priced { command, fen_per_piece: i64::from(any_u32(r)) + 1, rates: Default::default(), valid_days: any_u32(r) }
-                    .into(),
+                millpool_alliance::agreement::Priced {
+                    command,
+                    fen_per_piece: i64::from(any_u32(r)) + 1,
+                    rates: Default::default(),
+                    valid_days: any_u32(r),
+                }
+                .into(),
             )
         }
         4 => {

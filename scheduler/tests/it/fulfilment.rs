@@ -2,6 +2,7 @@
 
 mod declines;
 mod events;
+mod indication;
 mod learning;
 mod outcomes;
 mod parts;
@@ -86,14 +87,25 @@ async fn answer(party: &Http, kind: &str, action: &str, request: Value) -> Reply
     act(party, action, &todo(party, kind).await["subjectId"], request).await
 }
 
-/// Start, finish and send.
+fn operation_of(line: &Value) -> Value {
+    json!({ "bookingId": line["bookingId"], "operation": line["operation"].as_u64().unwrap_or(0) })
+}
+
+/// Start, finish and send at once, which earns the minimum.
 async fn make(plant: &Http) {
     let line = todo(plant, "START").await;
-    let mut work =
-        json!({ "bookingId": line["bookingId"], "operation": line["operation"].as_u64().unwrap_or(0) });
-    write(plant, "ShopFloorService/ReportWork", json!({ "machineId": line["machineId"], "started": work }))
-        .await
-        .ok();
+    let start = json!({ "machineId": line["machineId"], "started": operation_of(&line) });
+    write(plant, "ShopFloorService/ReportWork", start).await.ok();
+    finish_and_send(plant, &line).await;
+}
+
+/// The same without a start, which earns the planned time.
+async fn make_as_planned(plant: &Http) {
+    finish_and_send(plant, &todo(plant, "START").await).await;
+}
+
+async fn finish_and_send(plant: &Http, line: &Value) {
+    let mut work = operation_of(line);
     work["piecesGood"] = line["pieces"].clone();
     let finish = |confirmed| {
         write(
@@ -153,12 +165,12 @@ async fn a_shaft_survives_a_decline_a_counter_rejects_and_a_restart() {
     approve(&buyer, false).await.ok();
     assert!(approve(&buyer, false).await.refusal().contains("WRONG_STATUS"));
 
-    make(&gamma).await;
+    make_as_planned(&gamma).await;
     assert_eq!(
         answer(&beta, "RECEIVE", "RECEIVE", json!({ "pieces": 11 })).await.refusal(),
         "400 INVALID_FIELD pieces"
     );
-    make(&beta).await;
+    make_as_planned(&beta).await;
     // Shares of the promise are rounded down.
     assert_eq!(
         (charges(&buyer).await, charges(&gamma).await, charges(&beta).await),
@@ -176,8 +188,8 @@ async fn a_shaft_survives_a_decline_a_counter_rejects_and_a_restart() {
     answer(&beta, "ANSWER_REJECTION", "REMAKE", json!({})).await.ok();
     // Choosing the remake has accepted it. It needs new material.
     answer(&buyer, "SEND", "SEND", json!({})).await.ok();
-    make(&gamma).await;
-    make(&beta).await;
+    make_as_planned(&gamma).await;
+    make_as_planned(&beta).await;
     assert!((36_495..=36_500).contains(&charges(&buyer).await));
     let search = json!({ "query": "po-77 BETA", "stages": ["JOB_STAGE_FINISHED"], "page": { "size": 1 } });
     let found = beta.rpc("FulfilmentService/ListJobs", search).await.ok();
@@ -264,7 +276,7 @@ async fn the_buyer_is_asked_about_a_dear_stand_in() {
         .ok();
     assert_eq!(todo(&buyer, "DECIDE_UNPLACED").await["lot"]["standInExtraFen"], "26500");
     answer(&buyer, "DECIDE_UNPLACED", "PAY_MORE", json!({ "amountFen": 26_500 })).await.ok();
-    make(&gamma).await;
+    make_as_planned(&gamma).await;
     assert_eq!((charges(&buyer).await, charges(&acme).await, charges(&gamma).await), (35_500, -4500, 40_000));
     answer(&buyer, "RECEIVE", "RECEIVE", json!({})).await.ok();
     answer(&buyer, "INSPECT_PARTS", "REJECT_PARTS", json!({ "pieces": 1, "text": "burrs\nand rust" }))

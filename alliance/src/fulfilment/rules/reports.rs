@@ -15,7 +15,7 @@ enum Doubt {
     Previous,
     Material { ready_at: i64 },
     FirstArticle,
-    Duration { took_s: i64, planned_s: i64 },
+    Duration { took_s: i64, planned_s: i64, sets_pay: bool },
     LeftBehind { pieces: u32 },
 }
 
@@ -35,7 +35,13 @@ impl Doubt {
                 "{pieces} pieces have yet to be sent here, and would count as missing; report progress to wait for them",
                 pieces
             ),
-            Doubt::Duration { took_s, planned_s } => {
+            Doubt::Duration { took_s, planned_s, sets_pay: true } => msg!(
+                "doubt-duration-paid",
+                "it would have taken {took_s} s, and {planned_s} s of run time are planned; so short a time earns only the minimum pay",
+                took_s,
+                planned_s
+            ),
+            Doubt::Duration { took_s, planned_s, sets_pay: false } => {
                 msg!(
                     "doubt-duration",
                     "it would have taken {took_s} s, and {planned_s} s of run time are planned",
@@ -112,21 +118,42 @@ impl State {
         {
             return Some(Doubt::LeftBehind { pieces });
         }
-        // A start that was entered together with the finish says nothing, so the work may have begun as early as it could.
+
         let could_begin = match earlier.last().map(|step| &step.progress) {
             Some(Progress::Finished { finished_at, .. }) if *finished_at <= at => *finished_at,
             _ => received_at.unwrap_or(LATEST).min(ready_at).max(lot.created_at),
         };
-        let took_s =
-            (at - step.started_at().filter(|start| at - start >= TICK_S).unwrap_or(could_begin)).max(0);
-        let planned_s = price::reckon(
-            &lot.order.route[k as usize],
-            pieces,
-            &self.stations().get(&event.machine)?.machine,
-        )
-        .run_s;
-        (took_s < share(planned_s, self.fulfilment_rules().duration_min_bp.into(), WHOLE_BP))
-            .then_some(Doubt::Duration { took_s, planned_s })
+        self.duration_doubt(lot, k as usize, event, pieces, could_begin)
+    }
+
+    /// Whether a finish of `pieces` comes too soon after its start.
+    fn duration_doubt(
+        &self,
+        lot: &Booking,
+        k: usize,
+        event: &Event,
+        pieces: i64,
+        could_begin: i64,
+    ) -> Option<Doubt> {
+        let Happening::Finished { by_hand, measured_s, .. } = event.what else { return None };
+        let machine = &self.stations().get(&event.machine)?.machine;
+        let planned = price::reckon(&lot.order.route[k], pieces, machine);
+        let least_s = share(planned.run_s, self.fulfilment_rules().duration_min_bp.into(), WHOLE_BP);
+        let at = self.plausible(event.at, lot.created_at);
+        let span_s = lot.steps[k].started_at().map(|start| (at - start).max(0));
+
+        let is_paid_as_entered =
+            by_hand && self.has_lines(lot.id) && self.fixed_fen(lot, k, &machine.plant).is_none();
+        let entered_s = if measured_s > 0 { Some(measured_s) } else { span_s };
+        if let Some(took_s) = entered_s.filter(|_| is_paid_as_entered)
+            && took_s < least_s.max(planned.work_s.min(TICK_S))
+        {
+            return Some(Doubt::Duration { took_s, planned_s: planned.run_s, sets_pay: true });
+        }
+
+        // A start that was entered together with the finish says nothing, so the work may have begun as early as it could.
+        let took_s = span_s.filter(|span_s| *span_s >= TICK_S).unwrap_or(at - could_begin).max(0);
+        (took_s < least_s).then_some(Doubt::Duration { took_s, planned_s: planned.run_s, sets_pay: false })
     }
 
     /// What speaks against the count or the end in a plant's progress report.

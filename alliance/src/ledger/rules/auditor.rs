@@ -2,7 +2,7 @@
 
 use crate::base::id::BookingId;
 use crate::command::Changes;
-use crate::ledger::detail::EntryDetail;
+use crate::ledger::detail::{ChargeKind, EntryDetail};
 use crate::ledger::*;
 use crate::orders::booking::Status;
 use crate::orders::lots::Whole;
@@ -69,8 +69,8 @@ fn price_fault(state: &State, whole: Whole<'_>, bill: &Bill) -> Option<String> {
 #[derive(Default)]
 pub struct Auditor {
     next: u64,
-    /// The last record says that the next entry is a price line's.
-    has_detail: bool,
+    /// What the last record says about the next entry.
+    detail: Option<EntryDetail>,
     /// Lines and net debit.
     sums: BTreeMap<(Account, Month), (u64, i64)>,
     /// Promised price and charges.
@@ -134,7 +134,7 @@ impl Auditor {
             Body::Entry(entry) => self.read_entry(entry)?,
             _ => {}
         }
-        self.has_detail = matches!(EntryDetail::of(record), Some(EntryDetail::Line(_)));
+        self.detail = EntryDetail::of(record);
         Ok(())
     }
 
@@ -158,7 +158,11 @@ impl Auditor {
             }
         }
         let Some(booking) = item.booking else { return Ok(()) };
-        if self.has_detail {
+        // Damages are no part of the price, so they make no room for charges.
+        if self.detail == Some(EntryDetail::Cause(ChargeKind::Damages)) {
+            return Ok(());
+        }
+        if matches!(self.detail, Some(EntryDetail::Line(_))) {
             self.bookings.entry(booking).or_default().1 += entry.split().gross_fen;
             return Ok(());
         }
@@ -166,7 +170,8 @@ impl Auditor {
             self.fees.insert(entry.id);
             return Ok(());
         }
-        if item.kind == Kind::LostLotCredit {
+        // With a detail it is a refund, and the lot stands.
+        if item.kind == Kind::LostLotCredit && self.detail.is_none() {
             let first = |lot| (booking, lot, 0, Kind::Machining);
             self.lost.extend(self.standing.range(first(item.lot)..first(item.lot + 1)).map(|(_, id)| id));
         }

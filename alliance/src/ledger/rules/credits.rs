@@ -44,7 +44,7 @@ impl State {
     /// Whether a charge is that of a price line, and not the bill's for metered work.
     pub(super) fn is_of_line(&self, entry: &LedgerEntry) -> bool {
         entry.item.booking.and_then(|id| self.sheet(id)).is_some_and(|sheet| {
-            entry.item.kind == Kind::Machining && entry.item.machine.is_none()
+            entry.item.kind == Kind::Machining && entry.item.evidence.is_none()
                 || sheet.lines.iter().any(|line| line.entries.contains(&entry.id))
         })
     }

@@ -161,8 +161,10 @@ impl State {
             Source::Measured => {
                 reported_s == 0 || work.has_gap || (seen.known_s > 0 && seen.unknown_s > TICK_S)
             }
-            // Start and end were entered together, after the work.
-            Source::Manual if self.has_lines(lot.id) => reported_s < TICK_S,
+            // The plant has confirmed a time that is implausibly short. At a fixed price, it is not asked.
+            Source::Manual if self.has_lines(lot.id) => {
+                reported_s < TICK_S && self.fixed_work_fen(lot, k, work).is_some()
+            }
             Source::Manual => reported_s < self.measurable_s(lot, k, made).max(TICK_S),
             Source::Planned => true,
             Source::Corrected | Source::Interrupted => false,

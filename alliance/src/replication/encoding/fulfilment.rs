@@ -169,5 +169,12 @@ encode! { struct Processor { name, address, contact_name, contact_phone } }
 encode! { struct NamedStop { stop, processor } }
 encode! {
     struct Dossier { booking, lots, disagreements, losses, movements, payments, pay_limits, fees, marks, processors }
-    later { 1: claims }
+    later { 1: claims, 2: steps }
+}
+encode! { struct TakenStep { event, action } }
+encode! {
+    enum FairAction {
+        ReportNotReceived = 1, CorrectCount = 2, ReportLost = 3, Concede = 4, Rule = 5, StopJob = 6, DropRemake = 7,
+        RequestReturn = 8, NameProcessor = 9, ClaimDamages = 10, BackdateSending = 11, FinishRest = 12, RejectParts = 13,
+    }
 }

@@ -31,7 +31,9 @@ structs! {
     NamedStop => pb::NamedStop { stop, processor }
     Dossier => pb::Dossier {
         booking, lots, disagreements, losses, movements, payments, pay_limits, fees, marks, processors, claims,
+        steps,
     }
+    TakenStep => pb::TakenStep { event, action }
     FairAct => pb::FairAct {
         booking, action, subject, text, files, count as count, job, liable, processor, fen as fen, sent_at, wanted,
     }

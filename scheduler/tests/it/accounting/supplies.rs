@@ -43,7 +43,6 @@ async fn a_finished_part_goes_to_the_plant_that_is_cheapest_with_its_material() 
 
     books.restart_after(5).await;
     shows(&books.ok(BUYER, "show b000002").await, &["420.00", "130.00"]);
-    books.ok(MEMBER, "report start b000002").await;
     books.ok(MEMBER, "report finish b000002 --good 10 --confirm").await;
     let statement = books.ok(BUYER, "statement --month 2027-01").await;
     shows(&statement, &["420.00"]);

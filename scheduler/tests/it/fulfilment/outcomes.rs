@@ -147,4 +147,9 @@ async fn the_planner_books_an_owed_remake_and_the_material_is_paid_as_previewed(
 
     act(&acme, "CONCEDE", &id, json!({})).await.ok();
     assert_eq!(number(&read(&buyer).await["claims"][0]["awardedFen"]), 8000);
+
+    let timeline = read(&buyer).await["timeline"].take();
+    let actions: Vec<_> =
+        timeline.as_array().unwrap().iter().filter_map(|event| event["action"].as_str()).collect();
+    assert_eq!(actions[actions.len() - 3..], ["ACTION_RULE", "ACTION_CLAIM_DAMAGES", "ACTION_CONCEDE"]);
 }

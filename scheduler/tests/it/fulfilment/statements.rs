@@ -67,7 +67,7 @@ async fn precise_kinds_are_in_responses_and_not_in_proofs() {
     let [_, buyer, acme, _, gamma] = found(&cluster, 0, 120).await;
     book(&buyer, &shaft(&["lathe"])).await;
     answer(&acme, "START", "DECLINE_JOB", json!({ "text": "no chuck" })).await.ok();
-    make(&gamma).await;
+    make_as_planned(&gamma).await;
 
     let booking = buyer.rpc("BookingService/GetBooking", json!({ "bookingId": ID })).await.ok();
     let disturbance = &booking["booking"]["disturbances"][0];

@@ -313,7 +313,9 @@ impl<'a> Interpreter<'a> {
         let (axes, machine) = (self.control.axes(), self.control.machine);
         let has_gaps = self.control.dialect == Dialect::Unsupported
             || self.faults.iter().any(|(fault, _)| !fault.is_assumption());
-        let objection = plausibility::long_travel(&machine, travel, survey.may_be_micrometres)
+        let long_travel = plausibility::long_travel(&machine, travel, survey.may_be_micrometres);
+        let travel_implausible = long_travel.is_some();
+        let objection = long_travel
             .or_else(|| survey.suggests_micrometres.then(plausibility::micrometres))
             .or_else(|| plausibility::odd_time(&times).filter(|_| !has_gaps));
         let incomplete = has_gaps || objection.is_some();
@@ -348,6 +350,7 @@ impl<'a> Interpreter<'a> {
             tool_changes: machine.tool_changes,
             axes,
             travel_mm: travel.map(rounded),
+            travel_implausible,
             blocks: self.blocks,
             subprograms,
             incomplete,

@@ -143,6 +143,9 @@ pub struct Estimate {
     pub axes: u32,
     /// The extent of the feed moves along X, Y and Z. A lathe's X is radial.
     pub travel_mm: [f64; 3],
+    /// That extent suggests a wrong unit.
+    #[doc(hidden)]
+    pub travel_implausible: bool,
     /// The number of blocks that were run.
     pub blocks: u64,
     /// The other files that it calls.

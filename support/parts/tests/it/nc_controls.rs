@@ -246,6 +246,7 @@ fn a_doubt_is_stated_until_the_user_chooses() {
         ("G1 Y4000 F6000", "nc-long-travel", "", "mm", [4000.0, 40.0]),
     ] {
         assert_eq!(ids(&run(text)), [id], "{text}");
+        assert_eq!(run(text).travel_implausible, id == "nc-long-travel", "{text}");
         let chosen = run_as(text, control, unit);
         let figures = [chosen.feed_length_mm, chosen.times.feed_s + chosen.times.dwell_s];
         assert_eq!((figures, ids(&chosen)), (expected, vec![]), "{text}");

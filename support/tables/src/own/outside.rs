@@ -13,11 +13,12 @@ use millpool_proto::v1::{OwnOutsideProgress, OwnProgress, OwnStep};
 
 pub(super) const DATES: [F; 3] = [F::Sent, F::ExpectedBack, F::Returned];
 const DAY_S: i64 = 86_400;
-/// Ends the name of a step that only carries the outside step at the start of a route.
+/// Ends a carrier's name, so that people can tell it from its outside step.
 const CARRIER_MARK: &str = " →";
 
+/// A carrier that a planner has given a time is a real step.
 pub(super) fn is_carrier(step: &OwnStep) -> bool {
-    step.name.ends_with(CARRIER_MARK) && !is_timed(step)
+    step.is_carrier && !is_timed(step)
 }
 
 fn state(step: &OwnStep) -> Option<OwnOutsideProgress> {
@@ -116,6 +117,7 @@ fn carrier(route: &[Read], quantity: u32) -> Option<OwnStep> {
         number: first.step.number.clone(),
         choices: Vec::from_iter(choice.cloned()),
         progress: Some(finished(quantity)),
+        is_carrier: true,
         ..OwnStep::default()
     })
 }

@@ -50,6 +50,7 @@ export const NEW_STEP = {
   machinesMax: '',
   needs: [] as Need[],
   wholeCycles: false,
+  isCarrier: false,
   done: '',
   scrapped: '',
   runningOn: undefined as string | undefined,
@@ -151,6 +152,7 @@ function stepValues(view: OwnOrderView, origin: number): StepValues {
     machinesMax: shown(machines, step.machinesMax),
     needs: step.needs,
     wholeCycles: step.wholeCycles,
+    isCarrier: step.isCarrier,
     done: shown(pieces, goodPieces(view, origin)),
     scrapped: shown(pieces, piecesScrapped),
     runningOn: running?.machineId,
@@ -212,6 +214,7 @@ function stepOf(step: StepValues, was?: StepValues, progress?: OwnProgress): Own
     machinesMax: machines.read(step.machinesMax),
     needs: step.needs,
     wholeCycles: step.wholeCycles,
+    isCarrier: step.isCarrier,
     progress,
   });
 }

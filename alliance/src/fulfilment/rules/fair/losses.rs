@@ -24,7 +24,17 @@ impl State {
         let losses = &mut self.record_mut(id).losses;
         losses.retain(|known| known.subject != loss.subject);
         losses.extend((loss.pieces > 0).then_some(loss));
-        self.change_good(id, k, -more)
+        self.change_good(id, k, -more)?;
+
+        // The next operation's time was divided among pieces that it never had.
+        let next = lot.steps.get(k as usize + 1);
+        if more > 0
+            && self.has_lines(id)
+            && next.is_some_and(|next| next.is_finished() && next.pieces_scrapped > 0)
+        {
+            self.charge_again(id, k + 1, 0)?;
+        }
+        Ok(())
     }
 
     /// Adds to the good pieces of a finished operation, and takes as many from its scrap.

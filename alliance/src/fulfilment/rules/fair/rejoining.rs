@@ -54,13 +54,13 @@ impl State {
 
         for &k in &job.operations {
             self.change_good(job.lot, k, pieces.into())?;
-            self.add_run_time(job.lot, k, pieces)?;
+            self.charge_again(job.lot, k, pieces)?;
         }
         Ok(())
     }
 
-    /// Charges an operation again, with the planned time of further pieces. Its agreed price stays the limit.
-    fn add_run_time(&mut self, id: BookingId, k: u32, pieces: u32) -> Result<(), Refusal> {
+    /// Charges an operation again, with the planned time of any further pieces. Its agreed price stays the limit.
+    pub(super) fn charge_again(&mut self, id: BookingId, k: u32, pieces: u32) -> Result<(), Refusal> {
         let Some(machine) = self.billed_machine(id, k) else { return Ok(()) };
         let lot = self.booking(&id)?;
         let operation = &lot.order.route[k as usize];

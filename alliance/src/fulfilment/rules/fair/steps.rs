@@ -7,6 +7,7 @@ use super::shipments::counted;
 use super::stopping::Excuse;
 use super::*;
 use crate::capacity::registry::Role;
+use crate::fulfilment::TakenStep;
 use crate::orders::arrange::Layout;
 
 impl FairAct {
@@ -348,40 +349,60 @@ impl State {
         };
         self.take(caller, (act.booking, act.subject), words, permit, |state, t, party, subject| {
             act.check()?;
-            if let Some(index) = state.answered_claim(act) {
-                return state.answer_claim(t, index, &party.account, act);
-            }
-
-            match (subject, act.action) {
-                (_, FairAction::ClaimDamages) => state.claim_damages(t, &party.account, act),
-                (Subject::Transfer(x), FairAction::BackdateSending) => state.claim_sending(t, x, act),
-                (Subject::Job(j), FairAction::FinishRest) => state.finish_rest(t, j, counted(act)?),
-                (_, FairAction::Concede) => state.concede(t, &party.account, subject, act.subject),
-                (_, FairAction::Rule) => state.rule(t, subject, act),
-                (Subject::Transfer(x), FairAction::ReportNotReceived) => {
-                    state.count_arrival(t, x, "count", 0)
-                }
-                (Subject::Transfer(x), FairAction::ReportLost) => state.report_lost(t, x, counted(act)?),
-                (Subject::Transfer(x), FairAction::NameProcessor) => state.name_processor(t, x, act),
-                (Subject::Transfer(x), _) if corrects_receipt(party, &t.transfers[x]) => {
-                    state.count_arrival(t, x, "count", counted(act)?)
-                }
-                (Subject::Transfer(x), _) => state.correct_sent(t, x, counted(act)?),
-                (Subject::Job(j), FairAction::CorrectCount) => state.claim_pieces(t, j, counted(act)?),
-                (Subject::Job(j), _) if party.account.is_buyer() => state.stop_for_buyer(t, j, act.count),
-                (Subject::Job(j), _) => state.stop_job(t, j, act.count, false),
-                (Subject::Lot(id), _) => state.drop_remake(
-                    t,
-                    id,
-                    msg!("event-remake-dropped", "The buyer dropped the remake; its pieces stay credited"),
-                ),
-                (Subject::Rejection(r), _) => {
-                    state.request_return(t, r);
-                    Ok(())
-                }
-                (Subject::HeldReport(_), _) => Ok(()),
-            }
+            let first = t.timeline.len();
+            state.apply_fair_act(t, party, subject, act)?;
+            state.note_step(t, first, act.action);
+            Ok(())
         })
+    }
+
+    /// Records the step behind the event at `index`, and forgets those whose events are gone.
+    fn note_step(&mut self, t: &Traveller, index: usize, action: FairAction) {
+        let Some(event) = t.timeline.get(index).filter(|_| self.format >= Format::V19) else { return };
+
+        let steps = &mut self.record_mut(t.booking).steps;
+        steps.retain(|step| t.timeline.iter().any(|kept| kept.number == step.event));
+        steps.push(TakenStep { event: event.number, action });
+    }
+
+    fn apply_fair_act(
+        &mut self,
+        t: &mut Traveller,
+        party: &Party,
+        subject: Subject,
+        act: &FairAct,
+    ) -> Result<(), Refusal> {
+        if let Some(index) = self.answered_claim(act) {
+            return self.answer_claim(t, index, &party.account, act);
+        }
+
+        match (subject, act.action) {
+            (_, FairAction::ClaimDamages) => self.claim_damages(t, &party.account, act),
+            (Subject::Transfer(x), FairAction::BackdateSending) => self.claim_sending(t, x, act),
+            (Subject::Job(j), FairAction::FinishRest) => self.finish_rest(t, j, counted(act)?),
+            (_, FairAction::Concede) => self.concede(t, &party.account, subject, act.subject),
+            (_, FairAction::Rule) => self.rule(t, subject, act),
+            (Subject::Transfer(x), FairAction::ReportNotReceived) => self.count_arrival(t, x, "count", 0),
+            (Subject::Transfer(x), FairAction::ReportLost) => self.report_lost(t, x, counted(act)?),
+            (Subject::Transfer(x), FairAction::NameProcessor) => self.name_processor(t, x, act),
+            (Subject::Transfer(x), _) if corrects_receipt(party, &t.transfers[x]) => {
+                self.count_arrival(t, x, "count", counted(act)?)
+            }
+            (Subject::Transfer(x), _) => self.correct_sent(t, x, counted(act)?),
+            (Subject::Job(j), FairAction::CorrectCount) => self.claim_pieces(t, j, counted(act)?),
+            (Subject::Job(j), _) if party.account.is_buyer() => self.stop_for_buyer(t, j, act.count),
+            (Subject::Job(j), _) => self.stop_job(t, j, act.count, false),
+            (Subject::Lot(id), _) => self.drop_remake(
+                t,
+                id,
+                msg!("event-remake-dropped", "The buyer dropped the remake; its pieces stay credited"),
+            ),
+            (Subject::Rejection(r), _) => {
+                self.request_return(t, r);
+                Ok(())
+            }
+            (Subject::HeldReport(_), _) => Ok(()),
+        }
     }
 
     /// Adds the lines that only the fair rules have, and holds back those that would waste work.

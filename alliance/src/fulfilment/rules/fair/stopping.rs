@@ -3,6 +3,7 @@
 use super::shipments::check_count;
 use super::splitting::{finished_by_hand, part_of, stop_cause};
 use super::*;
+use crate::ledger::Source;
 
 /// A counter is about wrong times if it asks for this much more, basis points.
 const OVERRUN_MIN_BP: i64 = 2000;
@@ -246,6 +247,10 @@ impl State {
 
             let plant = self.station(&machine)?.machine.plant.clone();
             self.happen(&plant, &Event { seq: 0, at, machine: machine.clone(), what }, &[])?;
+            // No plant has confirmed so short a time.
+            if step.started_at().is_some_and(|start| at - start < TICK_S) {
+                self.meter_end(lot.id, operation, Source::Planned, 0);
+            }
             self.derive_state(&machine)?;
             self.follow_jobs(t, self.booking(&lot.id)?);
             self.settle_now(t.booking);

@@ -21,7 +21,7 @@ impl State {
         let id = whole.first.id;
         let agreement = self.agreement_to_rate(bill);
         whole.lots.iter().for_each(|lot| self.rate_lot(lot, bill, agreement.as_ref()));
-        self.replace_lines(whole, self.price_lines(whole, bill));
+        self.replace_lines(whole, bill, self.price_lines(whole, bill));
 
         let promise = Promised { price_fen: self.maximum_fen(whole), ..promised(whole, true, true) };
         self.sign_promise(whole, bill, &promise);

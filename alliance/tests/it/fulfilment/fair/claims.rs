@@ -123,3 +123,20 @@ fn a_dispatch_that_was_only_reported_late_earns_no_credit() {
     shop.step("bo", Concede, leg, None).unwrap();
     assert_eq!(shop.fen(["bo", "c"]), [12_000; 2]);
 }
+
+#[test]
+fn the_auditor_finds_a_repeated_charge_after_damages() {
+    let mut shop = booked(identity, &["c"]);
+    shop.make(0);
+    let leg = shop.leg(Cargo::Parts);
+    shop.step("c", ReportLost, leg, Some(2)).unwrap();
+    shop.for_amount("bo", ClaimDamages, leg, 4000).unwrap();
+    shop.step("c", Concede, leg, None).unwrap();
+
+    let repeated = LedgerEntry { postings: Vec::new(), ..LedgerEntry::clone(&shop.entries()[0]) };
+    let mut state = shop.alliance.state.clone();
+    millpool_alliance::internals::log(&mut state, Body::Entry(repeated.into()));
+
+    let fault = shop.auditor.follow(&state, &Default::default()).unwrap_err();
+    assert!(fault.starts_with("charged twice"), "{fault}");
+}

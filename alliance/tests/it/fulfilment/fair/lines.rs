@@ -56,7 +56,7 @@ fn manual_row(kind: LineKind) -> String {
 
 #[test]
 fn the_manual_has_the_table_of_rules() {
-    let manual = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/billing.md")).unwrap();
+    let manual = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/money.md")).unwrap();
     let table = LineKind::ALL.map(manual_row).join("\n");
     assert!(manual.contains(&table), "{table}");
 }
@@ -225,4 +225,14 @@ fn a_buyer_pays_for_no_material_of_a_lot_that_was_scrapped() {
     shop.cancel_as_previewed().unwrap();
 
     assert_eq!(shop.fen(["bo", "a"]), [0; 2]);
+}
+
+#[test]
+fn supplies_and_their_refunds_are_income_of_their_machine() {
+    let mut shop = supplied(&["a"]);
+    shop.make(0);
+    shop.step("a", FairAction::ReportLost, shop.leg(Cargo::Parts), Some(2)).unwrap();
+    shop.answer("a", TodoKind::Send, Action::Send);
+
+    assert_eq!(shop.machine_income_fen("a"), 28_800);
 }

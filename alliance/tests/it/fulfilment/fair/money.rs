@@ -153,8 +153,16 @@ fn a_trip_that_was_made_is_paid_after_a_cancellation() {
 }
 
 #[test]
-fn pay_by_use_has_no_jump_at_a_fifth_of_the_run_time() {
-    for (took_s, pays) in [(55, 12_000), (11 * 60, 2400), (12 * 60, 2400), (13 * 60, 2600), (30 * 60, 6000)] {
+fn pay_by_use_has_no_jump_at_a_minute_or_at_a_fifth_of_the_run_time() {
+    for (took_s, pays) in [
+        (0, 2400),
+        (55, 2400),
+        (65, 2400),
+        (11 * 60, 2400),
+        (12 * 60, 2400),
+        (13 * 60, 2600),
+        (30 * 60, 6000),
+    ] {
         let mut shop = booked(identity, &["c"]);
         shop.until(MONDAY + 6 * HOUR);
         shop.report("c", started(&shop.id, 0)).unwrap();
@@ -162,6 +170,22 @@ fn pay_by_use_has_no_jump_at_a_fifth_of_the_run_time() {
         shop.report_dated("c", made(shop.id, 0, 20, 0), (0, 0), true).unwrap();
         assert_eq!(shop.fen(["bo"]), [pays], "{took_s} s");
     }
+}
+
+#[test]
+fn a_start_and_finish_entered_after_the_work_are_paid_from_the_real_start() {
+    let mut shop = booked(identity, &["c"]);
+    shop.until(MONDAY + 7 * HOUR);
+    shop.report("c", started(&shop.id, 0)).unwrap();
+    shop.wait(8);
+
+    let refusal = shop.report_dated("c", made(shop.id, 0, 20, 0), (0, 0), false).unwrap_err();
+    assert_eq!(refusal.field, "confirmed");
+    assert_eq!(shop.fen(["bo"]), [0]);
+
+    let started_at = shop.alliance.now - 45 * 60;
+    shop.report_dated("c", made(shop.id, 0, 20, 0), (started_at, 0), false).unwrap();
+    assert_eq!(shop.fen(["bo", "c"]), [9000; 2]);
 }
 
 #[test]

@@ -368,3 +368,25 @@ fn pieces_that_were_left_behind_rejoin_their_lot() {
         assert_eq!(shop.fen(["bo", "a", "c"]), whole.fen(["bo", "a", "c"]), "written off: {is_written_off}");
     }
 }
+
+#[test]
+fn a_ruling_that_late_pieces_never_came_pays_the_receiver_for_its_time() {
+    for is_signed_for in [false, true] {
+        let mut shop = booked(|order| Order { due: MONDAY + 9 * DAY, ..order }, &["a", "c"]);
+        shop.make(0);
+        shop.count("a", Action::Send, shop.leg(Cargo::Workpieces), 12).unwrap();
+        shop.until(MONDAY + 12 * HOUR);
+        shop.report("c", started(&shop.id, 1)).unwrap();
+        shop.wait(36 * 60);
+        shop.report_dated("c", made(shop.id, 1, 12, 0), (0, 0), true).unwrap();
+
+        let rest = shop.leg(Cargo::Workpieces);
+        shop.wait(HOUR);
+        if is_signed_for {
+            shop.count("c", Action::Receive, rest, 8).unwrap();
+        }
+        shop.step("op", Rule, rest, Some(0)).unwrap();
+
+        assert_eq!(shop.fen(["c"]), [7200], "signed for: {is_signed_for}");
+    }
+}

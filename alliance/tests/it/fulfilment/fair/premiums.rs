@@ -42,6 +42,7 @@ fn the_premium_is_in_the_signed_maximum_and_is_paid_after_a_cancellation() {
     shop.wait(HOUR);
     shop.cancel_as_previewed().unwrap();
     assert_eq!(shop.fen(["bo", "c"]), [2400 + 3000; 2]);
+    assert_eq!(shop.machine_income_fen("c"), 2400 + 3000);
 }
 
 #[test]

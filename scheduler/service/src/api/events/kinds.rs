@@ -1,4 +1,6 @@
 //! An event's kind, by the stable id of its summary.
+//!
+//! Timeline events and alerts are released types that store no other kind, so their ids are decoded here, and only here.
 
 use millpool_messages::{Arg, Message};
 use millpool_proto::v1::EventKind;
@@ -100,6 +102,20 @@ const KINDS: &[(EventKind, &[&str])] = &[
     (EventKind::OwnOrdersLate, &["own-alert-late"]),
 ];
 
+/// The notices without a kind that need no duty.
+const FOR_ALL_STAFF: &[&str] = &[
+    "event-channel-test",
+    "event-company-status",
+    "own-alert-pins",
+    "overtime-alert-planned",
+    "overtime-alert-dropped",
+    "overtime-alert-own",
+];
+
+pub(super) fn is_for_all_staff(summary: &Message) -> bool {
+    FOR_ALL_STAFF.contains(&summary.id())
+}
+
 pub(super) fn of(summary: &Message) -> EventKind {
     let id = outcome(summary).id();
     KINDS.iter().find(|(_, ids)| ids.contains(&id)).map_or(EventKind::Other, |(kind, _)| *kind)
@@ -128,7 +144,7 @@ mod tests {
         let catalogue: String =
             files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()).collect();
 
-        for id in KINDS.iter().flat_map(|(_, ids)| *ids) {
+        for id in KINDS.iter().flat_map(|(_, ids)| *ids).chain(FOR_ALL_STAFF) {
             assert!(catalogue.contains(&format!("\n{id} =")), "{id}");
         }
     }
