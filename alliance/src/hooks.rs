@@ -439,8 +439,8 @@ impl State {
     }
 
     /// Whether a lot's typed times are so short that its plants must review it.
-    pub(crate) fn ask_has_short_times(&self, lot: BookingId) -> bool {
-        self.bookings().get(&lot).is_some_and(|lot| self.short_times(&lot.buyer, &lot.order).is_some())
+    pub(crate) fn ask_has_short_times(&self, lot: &Booking) -> bool {
+        self.short_times(&lot.buyer, &lot.order).is_some()
     }
 
     /// Whether that can hold for an order whose buyer is unknown.
@@ -451,6 +451,11 @@ impl State {
     /// Whether a plant has stated an order's times itself.
     pub(crate) fn ask_has_plant_times(&self, order: &Order, plant: &PlantId) -> bool {
         self.has_plant_times(order, plant)
+    }
+
+    /// Whether an order is delivered to another address than a plant has fixed its price for.
+    pub(crate) fn ask_goes_elsewhere(&self, order: &Order, plant: &PlantId) -> bool {
+        self.goes_elsewhere(order, plant)
     }
 }
 

@@ -252,8 +252,14 @@ methods! {
     read get_promise_history GetPromiseHistory(GetPromiseHistoryRequest) -> GetPromiseHistoryResponse;
     /// Members' won and lost hours.
     read get_lost_hours GetLostHours(GetLostHoursRequest) -> GetLostHoursResponse;
+    /// A rough price range for a part that is cut from solid.
+    read get_indication GetIndication(GetIndicationRequest) -> GetIndicationResponse;
+    /// Indications against booked answers and measured times.
+    read get_indication_accuracy GetIndicationAccuracy(GetIndicationAccuracyRequest) -> GetIndicationAccuracyResponse;
     /// Plan history and refused demand.
     read get_insights GetInsights(GetInsightsRequest) -> GetInsightsResponse;
+    /// The plan against first come, first served.
+    read compare_plan ComparePlan(ComparePlanRequest) -> ComparePlanResponse;
     /// Optimality proofs for parts of the plan.
     read prove_plan ProvePlan(ProvePlanRequest) -> ProvePlanResponse;
 

@@ -110,6 +110,8 @@ impl State {
             if is_next || is_fixed || is_owed || is_on_its_way || (1..=self.now).contains(&job.offer_at) {
                 self.offer(t, j);
             }
+        } else if job.stage == JobStage::Accepted && self.has_revised_fixed_work(lot.id, &job.plant) {
+            self.offer(t, j);
         }
         let job = &mut t.jobs[j];
         let steps = || job.operations.iter().map(|k| &lot.steps[*k as usize]);
@@ -148,6 +150,18 @@ impl State {
         Some(self.working_before(Some(&job.plant), leaves - notice_s, rules.offer_ahead_s).max(1))
     }
 
+    /// Whether a job is no longer the one for which its plant has fixed a price.
+    fn has_outdated_fixed_price(&self, job: &Job) -> bool {
+        if job.was_offered {
+            return self.has_cut_fixed_price(job.lot, &job.plant)
+                || self.has_revised_fixed_work(job.lot, &job.plant);
+        }
+
+        self.bookings()
+            .get(&job.lot)
+            .is_some_and(|lot| !lot.is_remake && self.ask_goes_elsewhere(&lot.order, &job.plant))
+    }
+
     /// Offers a job, and applies the plant's standing rule.
     pub(super) fn offer(&self, t: &mut Traveller, j: usize) {
         let is_owed = self.owes_remake(t, &t.jobs[j]);
@@ -159,11 +173,12 @@ impl State {
         // Opting a machine in accepts its slots.
         let has_answered =
             self.bookings().get(&job.lot).is_some_and(|lot| self.ask_has_plant_times(&lot.order, &job.plant));
+        let is_short = self.bookings().get(&job.lot).is_some_and(|lot| self.ask_has_short_times(lot));
         let is_reviewed = !self.is_slot(&job.lot)
             && !has_answered
             && !is_owed
-            && self.reviews(&job.plant, || job.pay_fen, is_new);
-        let is_reviewed = is_reviewed || job.was_offered && self.has_cut_fixed_price(job.lot, &job.plant);
+            && (self.reviews(&job.plant, || job.pay_fen, is_new) || is_short);
+        let is_reviewed = is_reviewed || self.has_outdated_fixed_price(job);
         if !job.was_offered {
             job.drawing_revision = revision;
         }

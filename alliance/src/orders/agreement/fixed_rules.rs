@@ -82,6 +82,18 @@ impl State {
         })
     }
 
+    /// Whether this entry has changed the drawings or the note for which a plant has fixed its price.
+    pub(crate) fn has_revised_fixed_work(&self, lot: BookingId, plant: &PlantId) -> bool {
+        let Some((old, new)) = self.bookings().was(&lot).zip(self.bookings().get(&lot)) else { return false };
+        if !self.fixed_prices(lot).iter().any(|price| price.plant == *plant) {
+            return false;
+        }
+
+        let was = old.order.details.clone().unwrap_or_default();
+        let is = new.order.details.clone().unwrap_or_default();
+        was.drawings != is.drawings || was.note != is.note
+    }
+
     pub(crate) fn fixed_prices(&self, lot: BookingId) -> &[FixedPrice] {
         self.agreements.fixed.get(&lot).map_or(&[], |row| &row.prices)
     }

@@ -150,12 +150,15 @@ impl State {
         self.agreement(was.first.id).filter(|_| !is_given_up).map(|agreement| agreement.promised_by)
     }
 
-    /// Whether amended lots fit a promise: with their reserve, or with no less of it than the booking had.
+    /// Whether amended lots fit a promise: with their reserve, or with no less of it than the booking had. To stay on a
+    /// shared delivery, they may use up the reserve.
     pub(crate) fn fits_promise(&self, was: Whole<'_>, lots: &[Arc<Booking>], by: i64) -> bool {
         let Some(forecast) = self.forecast(lots) else { return false };
         let is_no_later = was.completes_at().is_some_and(|end| forecast.planned_at <= end.min(by));
+        let keeps_delivery =
+            lots.iter().all(|lot| self.delivery_payer(lot).is_some() && self.can_arrive_by(lot, by));
 
-        is_no_later || forecast.safe_at <= by
+        is_no_later || keeps_delivery || forecast.safe_at <= by
     }
 
     /// A copy in which a booking's machines have their accepted rates, if those hold for the amended `order`.

@@ -10,8 +10,20 @@ const VALID_DAYS_MAX: i64 = 14;
 
 /// An answer that binds its plant.
 pub(super) struct FirmOffer {
-    total_fen: i64,
+    order: Arc<Order>,
+    fen: i64,
+    lead_days: u32,
     valid_until: i64,
+}
+
+impl FirmOffer {
+    /// Whether a quotation of `earlier` can still be booked, on terms that are no worse.
+    fn honours(&self, earlier: &FirmOffer) -> bool {
+        self.order == earlier.order
+            && self.fen <= earlier.fen
+            && self.lead_days <= earlier.lead_days
+            && self.valid_until >= earlier.valid_until
+    }
 }
 
 impl State {
@@ -19,6 +31,16 @@ impl State {
     #[doc(hidden)]
     pub fn answer_valid_until(&self, enquiry: &Enquiry, plant: &PlantId) -> i64 {
         self.offer_terms(&enquiry.id, plant).map_or(enquiry.valid_until(), |terms| terms.valid_until)
+    }
+
+    pub(crate) fn goes_elsewhere(&self, order: &Order, plant: &PlantId) -> bool {
+        let address = |order: &Order| order.details.as_ref().map(|it| it.delivery_address.trim().to_owned());
+        let answer = order
+            .booked_answer()
+            .filter(|it| it.plant == *plant && self.offer_terms(&it.enquiry, plant).is_some());
+        let enquiry = answer.and_then(|answer| self.enquiry(&answer.enquiry));
+
+        order.supplies().delivery && enquiry.is_some_and(|it| address(&it.order) != address(order))
     }
 
     /// Stores an answer's fixed price, with the rates that its supplies have today.
@@ -62,7 +84,9 @@ impl State {
         let (fen, _) = self.lowest_price_at(order, plant).ok()?;
 
         Some(FirmOffer {
-            total_fen: fen + order.booked_answer()?.one_off_fen,
+            order: order.clone(),
+            fen,
+            lead_days: terms.rates.materials.iter().map(|rate| rate.lead_days).sum(),
             valid_until: terms.valid_until,
         })
     }
@@ -70,13 +94,13 @@ impl State {
     /// Refuses the answer that was just stored if it is worse for the buyer than a firm one.
     pub(super) fn check_offer_kept(&self, answer: &PlantAnswer, firm: &FirmOffer) -> Result<(), Refusal> {
         let new = self.firm_offer(&answer.enquiry, &answer.plant);
-        if new.is_some_and(|new| new.total_fen <= firm.total_fen && new.valid_until >= firm.valid_until) {
+        if new.is_some_and(|new| new.honours(firm)) {
             return Ok(());
         }
 
         let message = msg!(
             "enquiry-price-firm",
-            "your fixed price holds until {until}; you can lower it, but not raise, shorten or withdraw it",
+            "your fixed price holds until {until}; you can lower the price per piece, but not change or withdraw the rest",
             until = firm.valid_until
         );
         Err(Refusal::new(Reason::WrongStatus, message))

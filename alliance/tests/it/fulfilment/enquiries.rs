@@ -118,10 +118,10 @@ fn plants_answers_and_open_enquiries_are_limited() {
     }
     let turned = order(vec![operation(MachineClass::Lathe, "a", 3)]);
     assert_eq!(respond(&mut shop, "b", "b", Some(turned), 0).unwrap_err().field, "order.route[0].class_name");
-    (2..=50).for_each(|n| ask(&mut shop, &format!("q{n}"), &["a"]).unwrap());
-    assert!(ask(&mut shop, "q51", &["a"]).unwrap_err().message.contains("50 open"));
+    (2..=200).for_each(|n| ask(&mut shop, &format!("q{n}"), &["a"]).unwrap());
+    assert!(ask(&mut shop, "q201", &["a"]).unwrap_err().message.contains("200 open"));
     shop.run("bo", Command::Parts(PartCommand::Close("q2".into()).into())).unwrap();
-    ask(&mut shop, "q51", &["a"]).unwrap();
+    ask(&mut shop, "q201", &["a"]).unwrap();
 }
 
 /// The buyer and plant a get their alerts by email.
@@ -154,7 +154,13 @@ fn people_hear_once_of_the_parts_that_were_sent_together() {
     shop.until(MONDAY + 17 * DAY);
 
     let alerted = |name| {
-        Vec::from_iter(shop.alliance.state.alerts_after(&account(name), 0).map(|it| it.enquiry.clone()))
+        Vec::from_iter(
+            shop.alliance
+                .state
+                .alerts_after(&account(name), 0)
+                .map(|it| it.enquiry.clone())
+                .filter(|id| !id.is_empty()),
+        )
     };
     assert_eq!(alerted("a"), ["q1", "q4"]);
     assert_eq!(alerted("bo"), ["q1", "q4"]);

@@ -19,7 +19,7 @@ pub enum BasketDates {
 
 impl Search {
     /// The lines in turn, unless a joint schedule has fewer of them refused or late.
-    fn plan_as_quoted(&self, items: &[Item]) -> ListPlan {
+    pub(super) fn plan_as_quoted(&self, items: &[Item]) -> ListPlan {
         let in_turn = Trial::new(self).in_turn(items);
         let in_turn = Trial::new(self).with_shared_deliveries(&in_turn, items).unwrap_or(in_turn);
         if items.len() == 1 || in_turn.score() == ListPlan::default().score() {

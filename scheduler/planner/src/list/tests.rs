@@ -34,6 +34,10 @@ pub(crate) fn preview(alliance: &Alliance, orders: &[Order]) -> ListPlan {
     search(alliance, false).preview(items(orders, Objective::Cheapest))
 }
 
+pub(crate) fn preview_as_quoted(alliance: &Alliance, orders: &[Order]) -> ListPlan {
+    search(alliance, false).plan_as_quoted(&items(orders, Objective::Cheapest))
+}
+
 /// Hours on a mill, due this many hours after the machines open.
 fn milled(hours: i64, due_h: i64) -> Order {
     Order { due: EIGHT + due_h * HOUR, ..order(vec![operation(Mill, "a", 60 * hours)]) }

@@ -47,6 +47,9 @@ pub(super) async fn book_under(
     let unique = unique_line(&request);
     // This comes first, because an order that is booked already may be invalid by now.
     let checked = unique.as_ref().map_or(Ok(()), |line| check_unique(&core, &caller, line));
+    let row = super::quotations::single_row::guard(&core, &caller, request.order.as_ref()).await?;
+    let checked = row.as_ref().and_then(|row| row.refusal.clone()).map_or(checked, Err);
+
     let mut read = checked.and_then(|()| read_wish(&core, &caller, request));
     if let Ok((wish, ..)) = &read
         && let Some(missing) = core.missing_drawing(&caller.id, &wish.order).await?

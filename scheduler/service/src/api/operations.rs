@@ -24,12 +24,16 @@ use super::{
     import_mapping, indicators, insights, instance, join, order_list, people, plan, plant, programs, remote,
     shop_floor,
 };
-use super::{companies, own_work, quotations, tokens};
+use super::{companies, own_work, purchases, quotations, tokens};
 
 operations! {
     ProofService in proof_service_server {
         ProvePlan prove_plan(ProvePlanRequest) -> ProvePlanResponse,
             [Member(Planner), Operator, Auditor], local(super::proofs::prove), at |_| Seen;
+    }
+    ResultsService in results_service_server {
+        ComparePlan compare_plan(ComparePlanRequest) -> ComparePlanResponse,
+            [Operator, Auditor], local(super::results::compare);
     }
     LearningService in learning_service_server {
         GetForecast get_forecast(GetForecastRequest) -> GetForecastResponse,
@@ -40,6 +44,12 @@ operations! {
             [Operator, Auditor], local(super::learning::promises);
         GetLostHours get_lost_hours(GetLostHoursRequest) -> GetLostHoursResponse,
             [Member(Planner | Finance), Operator, Auditor], leader(super::learning::lost_hours);
+    }
+    IndicationService in indication_service_server {
+        GetIndication get_indication(GetIndicationRequest) -> GetIndicationResponse,
+            [Buyer(Any), Operator], local(super::indication::range);
+        GetIndicationAccuracy get_indication_accuracy(GetIndicationAccuracyRequest) -> GetIndicationAccuracyResponse,
+            [Operator, Auditor], local(super::indication::accuracy);
     }
     AccountingService in accounting_service_server {
         AnswerDispute answer_dispute(AnswerDisputeRequest) -> AnswerDisputeResponse,
@@ -146,6 +156,22 @@ operations! {
             [Buyer(Planner), Operator], leader(order_list::book);
         CancelOrderList cancel_order_list(CancelOrderListRequest) -> CancelOrderListResponse,
             [Buyer(Planner), Operator], leader(order_list::cancel);
+    }
+    PurchaseService in purchase_service_server {
+        SavePurchase save_purchase(SavePurchaseRequest) -> SavePurchaseResponse,
+            [Buyer(Planner), Operator], leader(purchases::saving::save);
+        GetPurchase get_purchase(GetPurchaseRequest) -> GetPurchaseResponse,
+            [Buyer(Any), Operator], local(purchases::get);
+        ListPurchases list_purchases(ListPurchasesRequest) -> ListPurchasesResponse,
+            [Buyer(Any), Operator], local(purchases::list);
+        DeletePurchase delete_purchase(DeletePurchaseRequest) -> DeletePurchaseResponse,
+            [Buyer(Planner), Operator], leader(purchases::delete);
+        AskPlants ask_plants(AskPlantsRequest) -> AskPlantsResponse,
+            [Buyer(Planner), Operator], leader(purchases::asking::ask);
+        PricePurchase price_purchase(PricePurchaseRequest) -> PricePurchaseResponse,
+            [Buyer(Planner), Operator], leader(purchases::pricing::price);
+        QuotePurchase quote_purchase(QuotePurchaseRequest) -> QuotePurchaseResponse,
+            [Buyer(Planner), Operator], leader(purchases::pricing::quote);
     }
     QuotationService in quotation_service_server {
         PriceBasket price_basket(PriceBasketRequest) -> PriceBasketResponse,

@@ -1,5 +1,7 @@
 //! Purchases: rows without times, answers that hold, and that no row is booked twice.
 
+mod changes;
+mod choice;
 mod shop;
 
 use crate::harness::*;
@@ -86,7 +88,12 @@ async fn a_fixed_price_holds_with_its_material_for_the_stated_days() {
     shop.answer(offer(5000)).await.unwrap();
 
     shop.skip_to_hour(2).await;
-    for worse in [offer(5001), offer(0), v1::AnswerEnquiryRequest { decline: true, ..offer(0) }] {
+    for worse in [
+        offer(5001),
+        offer(0),
+        v1::AnswerEnquiryRequest { wait_before_s: 864_000, ..offer(5000) },
+        v1::AnswerEnquiryRequest { decline: true, ..offer(0) },
+    ] {
         assert_eq!(
             refusal(shop.answer(v1::AnswerEnquiryRequest { valid_days: 0, ..worse }).await),
             "WRONG_STATUS"

@@ -30,6 +30,19 @@ pub fn untimed(id: u32) -> v1::PurchaseRow {
     v1::PurchaseRow { id, order: Some(order), ..Default::default() }
 }
 
+/// The same without material, and with delivery.
+pub fn delivered(id: u32) -> v1::PurchaseRow {
+    let mut row = untimed(id);
+    let order = row.order.as_mut().unwrap();
+    order.supplies = Some(v1::Supplies { delivery: true, ..Default::default() });
+
+    let details = order.details.as_mut().unwrap();
+    details.contact_name = "采购部".into();
+    details.contact_phone = "023-05550100".into();
+    details.delivery_address = "北门库房".into();
+    row
+}
+
 pub fn timed(id: u32) -> v1::PurchaseRow {
     v1::PurchaseRow { id, order: Some(order(vec![operation("a", 60)])), ..Default::default() }
 }
@@ -60,8 +73,7 @@ impl Shop {
         let node = cluster.leader().await;
         found_alliance(&cluster.operator(node)).await;
 
-        let preset =
-            v1::ApplyPresetRequest { request_id: fresh(), name: "recommended".into(), ..Default::default() };
+        let preset = v1::ApplyPresetRequest { request_id: fresh(), name: "recommended".into() };
         FulfilmentServiceClient::new(cluster.operator(node).line()).apply_preset(preset).await.unwrap();
 
         let shop = Shop { cluster, node };

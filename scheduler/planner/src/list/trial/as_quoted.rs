@@ -4,6 +4,7 @@ use super::{Cause, Trial, quoted_promise};
 use crate::list::{Item, ListPlan, Planned};
 use crate::view::View;
 use millpool_alliance::{Objective, PlantId, Refusal, Terms};
+use std::cmp::Reverse;
 
 impl Trial<'_> {
     /// Places each order as its quote would, after those before it. It keeps the promise and price in its terms if it can.
@@ -52,22 +53,32 @@ impl Trial<'_> {
         Ok(())
     }
 
-    /// A plan again, in which rows wait for a later delivery from their plant; None unless that saves a fee.
+    /// A plan again, in which rows wait for a later delivery from their plant; None if none waits.
     pub(in crate::list) fn with_shared_deliveries(self, plan: &ListPlan, items: &[Item]) -> Option<ListPlan> {
-        let mut waiting = Vec::new();
-        for planned in &plan.planned {
-            let objective = items.iter().find(|item| item.row == planned.item.row)?.terms.objective;
-            let can_wait = objective != Objective::Fastest && planned.way.claims.is_empty();
-            let shared = self.last_delivery(planned, plan).filter(|_| can_wait);
+        let mut waiting: Vec<Item> = plan.planned.iter().map(|it| it.item.clone()).collect();
+        let mut latest_first: Vec<_> = plan.planned.iter().zip(&mut waiting).collect();
+        latest_first.sort_by_key(|(planned, _)| Reverse(planned.promised_by));
 
-            let promised_by = shared.max(Some(planned.promised_by));
-            waiting.push(Item {
-                terms: Terms { objective, promised_by, price_max_fen: None },
-                ..planned.item.clone()
-            });
+        // A row waits only for one that keeps its own time.
+        let mut staying = Vec::new();
+        for (planned, item) in latest_first {
+            let objective = items.iter().find(|it| it.row == item.row)?.terms.objective;
+            let can_wait = objective != Objective::Fastest && planned.way.claims.is_empty();
+            let shared = self.last_delivery(planned, &staying).filter(|_| can_wait);
+            if shared.is_none() {
+                staying.push(planned);
+            }
+
+            item.terms =
+                Terms { objective, promised_by: shared.or(Some(planned.promised_by)), price_max_fen: None };
         }
 
-        let mut shared = self.repeat_exactly(waiting).filter(|it| it.price_fen() < plan.price_fen())?;
+        if waiting.iter().zip(&plan.planned).all(|(item, it)| item.terms.promised_by == Some(it.promised_by))
+        {
+            return None;
+        }
+
+        let mut shared = self.repeat_exactly(waiting).filter(|it| it.price_fen() <= plan.price_fen())?;
         shared.refused.clone_from(&plan.refused);
         for planned in &mut shared.planned {
             planned.notes.clone_from(&plan.planned.iter().find(|it| it.item.row == planned.item.row)?.notes);
@@ -76,12 +87,14 @@ impl Trial<'_> {
     }
 
     /// The last delivery from a row's plant that is on time for it.
-    fn last_delivery(&self, own: &Planned, plan: &ListPlan) -> Option<i64> {
+    fn last_delivery(&self, own: &Planned, others: &[&Planned]) -> Option<i64> {
         let plant = self.delivering_plant(own)?;
         let order = &own.item.order;
         let needed_by = order.deadline.map_or(order.due, |deadline| deadline.min(order.due));
 
-        let from_plant = plan.planned.iter().filter(|other| self.delivering_plant(other) == Some(plant));
+        let from_plant = others
+            .iter()
+            .filter(|other| self.delivering_plant(other) == Some(plant) && address(other) == address(own));
         from_plant.map(|other| other.promised_by).filter(|by| *by <= needed_by).max()
     }
 
@@ -89,4 +102,8 @@ impl Trial<'_> {
         let (machine, _) = planned.option.seats.last().filter(|_| planned.item.order.supplies().delivery)?;
         Some(&self.state.stations().get(machine)?.machine.plant)
     }
+}
+
+fn address(planned: &Planned) -> &str {
+    planned.item.order.details.as_ref().map_or("", |details| details.delivery_address.trim())
 }

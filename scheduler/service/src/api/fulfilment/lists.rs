@@ -52,7 +52,7 @@ pub(crate) async fn todos(
         true => crate::api::enquiry_view::todos(&state, &caller, plant.as_ref()),
         false => Vec::new(),
     };
-    let enquiries_due = enquiries.partition_point(|line| !line.is_waiting);
+    let enquiries_due = group_count(enquiries.iter().filter(|line| !line.is_waiting));
     lines.retain(|todo| todo.concerns(state.viewer()));
     let due_count = lines.partition_point(|todo| !todo.is_waiting);
     // Disputes concern a whole company. They follow its due steps, and precede the waiting ones.
@@ -105,7 +105,7 @@ pub(crate) async fn todos(
             .filter_map(|it| crate::api::plant_profile::incomplete(&state, it))
             .collect(),
         due_count: (due_count + enquiries_due + due_messages + channels.len() + billing.len()) as u32,
-        waiting_count: (lines.len() - due_count + enquiries.len() - enquiries_due) as u32,
+        waiting_count: (lines.len() - due_count + group_count(enquiries.iter()) - enquiries_due) as u32,
         billing: if skipped == 0 { billing } else { Vec::new() },
         failing_channels: if skipped == 0 { channels } else { Vec::new() },
         enquiries: if skipped == 0 { enquiries } else { Vec::new() },
@@ -210,4 +210,9 @@ pub(crate) async fn jobs(
         jobs: page.into_iter().map(|(_, job)| job).collect(),
         next_page_token,
     })
+}
+
+/// The enquiries of one purchase count once.
+fn group_count<'a>(lines: impl Iterator<Item = &'a v1::EnquiryTodo>) -> usize {
+    std::collections::BTreeSet::from_iter(lines.map(|line| &line.group_id)).len()
 }

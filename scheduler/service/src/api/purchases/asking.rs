@@ -139,6 +139,15 @@ fn can_cut(order: &v1::Order, plant: &v1::EligiblePlant) -> bool {
         || (!is_block && has(MachineClass::Lathe))
 }
 
+/// A buyer that leaves both the material and the route to the plant also gets its outside steps within the price.
+fn as_finished_part(mut order: v1::Order) -> v1::Order {
+    if let Some(supplies) = &mut order.supplies {
+        supplies.outside_steps |=
+            supplies.material && order.route.is_empty() && order.outside_step_before.is_empty();
+    }
+    order
+}
+
 impl Question<'_> {
     fn find_plants(&mut self, core: &Core, state: &State, buyer: &Caller) {
         let found = read_question(core, buyer, Some(self.row.order.clone()))
@@ -227,7 +236,7 @@ impl Question<'_> {
         plant_ids: &[String],
     ) -> Result<Vec<NewEnquiry>, Refusal> {
         let chosen: Vec<PlantId> = Mapped::read(plant_ids.to_vec())?;
-        let order = read_question(core, buyer, Some(self.row.order.clone()))?;
+        let order = read_question(core, buyer, Some(as_finished_part(self.row.order.clone())))?;
         order::check_contact(&order)?;
 
         let quantities = if self.named.is_empty() {

@@ -2,6 +2,8 @@
 //! book them. `rows` says how far each has come.
 
 pub(super) mod asking;
+mod cells;
+mod choice;
 pub(super) mod pricing;
 mod rows;
 pub(super) mod saving;

@@ -1,17 +1,15 @@
-//! The prices of a purchase. Each answer is priced alone, so that a row can choose one. Then the rows are planned together.
+//! The prices of a purchase, and its quotations.
 
 use super::rows::{self, Answer, Row};
+use super::{cells, choice};
 use crate::api::background::detached;
-use crate::api::quotations::pricing::{Cell, price_cells, totals};
+use crate::api::quotations::pricing::{price_cells, totals};
 use crate::api::quotations::purchase::Purchase;
-use crate::api::quotations::row_enquiries::quantities;
 use crate::api::quotations::saving::{Draft, issue, saved_by};
 use crate::api::quotations::{header, stored};
-use crate::api::{Core, key, order, path};
+use crate::api::{Core, key, path};
 use crate::planner::list::BasketDates;
 use millpool_alliance::command::Caller;
-use millpool_alliance::{Reason, Refusal};
-use millpool_messages::msg;
 use millpool_proto::v1;
 use tonic::Status;
 
@@ -66,20 +64,12 @@ async fn prices(core: &Core, purchase: &Purchase) -> Result<Prices, Status> {
     let state = rows::current(core);
     let mut rows = Row::all(&state, purchase);
     rows.retain(|row| row.saved.booking.is_none());
-    let answers = price_answers(core, &purchase.owner, &rows).await?;
+    let answers = choice::price_answers(core, &purchase.owner, &rows).await?;
 
-    let mut lines = Vec::new();
-    let mut cells = Vec::new();
-    for row in &rows {
-        let answer = chosen_answer(row, &answers);
-        match &answer {
-            Some(answer) => cells.extend(answered_cells(lines.len(), row, answer)),
-            None if row.has_times() => cells.extend(timed_cells(lines.len(), row, &purchase.head.drawings)),
-            None => continue,
-        }
-        lines.push(line(row, answer));
-    }
+    let chosen = choice::best(core, purchase, &rows, &answers).await?;
 
+    let mut cells = cells::of_rows(purchase, &rows, &chosen);
+    let mut lines: Vec<_> = rows.iter().zip(chosen).map(|(row, answer)| line(row, answer)).collect();
     let terms = price_cells(core, &purchase.owner, BasketDates::Quoted, &mut cells).await?;
     let totals = Some(totals(&cells, terms.vat_bp));
     for cell in cells {
@@ -90,109 +80,9 @@ async fn prices(core: &Core, purchase: &Purchase) -> Result<Prices, Status> {
         lines[cell.line].prices.push(cell.price);
     }
 
+    lines.retain(|line| !line.prices.is_empty());
     let basket = v1::PricedBasket { lines, totals, commercial_terms: Some(terms), ..Default::default() };
     Ok(Prices { basket, answers })
-}
-
-async fn price_answers(
-    core: &Core,
-    buyer: &Caller,
-    rows: &[Row<'_>],
-) -> Result<Vec<v1::PricedAnswer>, Status> {
-    let mut answers = Vec::new();
-    let mut cells = Vec::new();
-    for row in rows {
-        for answer in row.answers(row.order.quantity) {
-            cells.push(Cell::new(answers.len(), answer.order, row.saved.objective, false));
-            answers.push(v1::PricedAnswer {
-                row_id: row.saved.id,
-                plant_id: answer.plant.to_string(),
-                price: None,
-            });
-        }
-    }
-
-    price_cells(core, buyer, BasketDates::Quoted, &mut cells).await?;
-    for cell in cells {
-        answers[cell.line].price = Some(cell.price);
-    }
-    Ok(answers)
-}
-
-/// How well an answer suits its row; lower is better.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Rank {
-    is_not_chosen: bool,
-    is_refused: bool,
-    /// Dates within the due date are equal, unless the buyer wants the fastest.
-    date: i64,
-    total_fen: i64,
-}
-
-fn rank(row: &Row<'_>, answer: &v1::PricedAnswer) -> Rank {
-    let price = answer.price.as_ref().and_then(|it| it.price);
-    let promised_by = answer.price.as_ref().map_or(0, |it| it.promised_by_s);
-    let is_urgent = row.saved.objective() == v1::Objective::Fastest;
-
-    Rank {
-        is_not_chosen: answer.plant_id != row.saved.chosen_plant_id,
-        is_refused: price.is_none(),
-        date: if is_urgent { promised_by } else { promised_by.max(row.order.due_s) },
-        total_fen: price.map_or(0, |price| price.total_fen),
-    }
-}
-
-/// None if the row has no answer, or the buyer has chosen an option for its own times instead.
-fn chosen_answer(row: &Row<'_>, priced: &[v1::PricedAnswer]) -> Option<Answer> {
-    let best = priced.iter().filter(|it| it.row_id == row.saved.id).min_by_key(|it| rank(row, it))?;
-    if row.has_times() && row.saved.chosen_option.is_some() && best.plant_id != row.saved.chosen_plant_id {
-        return None;
-    }
-
-    row.answers(row.order.quantity).into_iter().find(|answer| answer.plant.as_str() == best.plant_id)
-}
-
-/// The quantities that the chosen plant has answered for.
-fn answered_cells(line: usize, row: &Row<'_>, chosen: &Answer) -> Vec<Cell> {
-    let mut cells = Vec::new();
-    for quantity in quantities(row.saved) {
-        let Some(answer) = row.answers(quantity).into_iter().find(|it| it.plant == chosen.plant) else {
-            continue;
-        };
-        let is_chosen = quantity == row.order.quantity;
-
-        let mut cell = Cell::new(line, answer.order.clone(), row.saved.objective, is_chosen);
-        cell.price.order = (!is_chosen).then_some(answer.order);
-        cells.push(cell);
-    }
-    cells
-}
-
-fn timed_cells(line: usize, row: &Row<'_>, uploaded: &[v1::Drawing]) -> Vec<Cell> {
-    let mut files = row.order.details.iter().flat_map(|details| &details.drawings);
-    let missing = files.find(|file| !uploaded.contains(file)).map(not_uploaded);
-
-    let mut cells = Vec::new();
-    for quantity in quantities(row.saved) {
-        let is_chosen = quantity == row.order.quantity;
-        let mut cell =
-            Cell::new(line, v1::Order { quantity, ..row.order.clone() }, row.saved.objective, is_chosen);
-        cell.option_to_keep = row.saved.chosen_option.clone().filter(|_| is_chosen);
-        cell.price.refusal.clone_from(&missing);
-        cells.push(cell);
-    }
-    cells
-}
-
-fn not_uploaded(file: &v1::Drawing) -> v1::OrderRefusal {
-    let accepted =
-        msg!("accepted-purchase-file", "a file that you have uploaded; remove it and attach it again");
-    order::shown_refusal(&Refusal::of_field(
-        Reason::InvalidField,
-        "order.details.drawings",
-        &file.name,
-        accepted,
-    ))
 }
 
 /// A row's line, without prices.

@@ -2,9 +2,10 @@
 
 use crate::api::Core;
 use crate::api::enquiry_view::View;
-use crate::api::quotations::purchase::Purchase;
-use crate::api::quotations::row_enquiries::{self, counts_for, is_of};
+use crate::api::quotations::purchase::{Purchase, has_status};
+use crate::api::quotations::row_enquiries::{self, counts_for, is_of, with_answer};
 use crate::wire::booking as wire;
+use millpool_alliance::booking::Status as BookingStatus;
 use millpool_alliance::command::Caller;
 use millpool_alliance::parts::{AskedPlant, Enquiry, EnquiryStage};
 use millpool_alliance::{PlantId, State};
@@ -24,6 +25,7 @@ pub(super) struct Row<'a> {
 }
 
 /// An answer that can be booked.
+#[derive(Clone)]
 pub(super) struct Answer {
     pub(super) plant: PlantId,
     /// With the row's present names, dates, contact and exclusions.
@@ -125,30 +127,6 @@ impl<'a> Row<'a> {
     }
 }
 
-/// The buyer's order with everything that a plant has stated.
-fn with_answer(own: v1::Order, answered: v1::Order) -> v1::Order {
-    let v1::OrderDetails { drawings, diameter_mm, .. } = answered.details.unwrap_or_default();
-    let v1::OrderOptions { excluded_members, allowed_members, material_supply, .. } =
-        own.options.unwrap_or_default();
-
-    v1::Order {
-        quantity: answered.quantity,
-        size: answered.size,
-        mass_g: answered.mass_g,
-        route: answered.route,
-        wait_before_s: answered.wait_before_s,
-        outside_step_before: answered.outside_step_before,
-        details: Some(v1::OrderDetails { drawings, diameter_mm, ..own.details.unwrap_or_default() }),
-        options: Some(v1::OrderOptions {
-            excluded_members,
-            allowed_members,
-            material_supply,
-            ..answered.options.unwrap_or_default()
-        }),
-        ..own
-    }
-}
-
 /// The applied state at the present time.
 pub(super) fn current(core: &Core) -> State {
     core.applied().as_of(core.clock.now_s())
@@ -170,6 +148,11 @@ pub(super) fn summary(state: &State, purchase: &Purchase) -> v1::PurchaseSummary
         updated_at_s: purchase.content.updated_at_s,
         parts: rows.iter().map(Row::name).collect(),
         stages: rows.iter().map(|row| row.stage().into()).collect(),
-        booked_fen: rows.iter().flat_map(|row| &row.saved.booking).map(|booking| booking.total_fen).sum(),
+        booked_fen: rows
+            .iter()
+            .flat_map(|row| &row.saved.booking)
+            .filter(|booking| !has_status(state, booking, BookingStatus::Cancelled))
+            .map(|booking| booking.total_fen)
+            .sum(),
     }
 }

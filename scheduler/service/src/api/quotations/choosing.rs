@@ -106,7 +106,7 @@ impl Opened {
         let mut wanted = Wanted {
             index,
             key: line_key::new(&self.number, choice.index + 1),
-            due_postponed: self.set_dates(&mut order, choice.due_s),
+            due_postponed: false,
             order,
             objective: self.basket.objective,
             quoted,
@@ -117,6 +117,7 @@ impl Opened {
         if let Some(purchase) = &self.purchase {
             self.follow_row(purchase, line, &mut wanted);
         }
+        wanted.due_postponed = self.set_dates(&mut wanted.order, choice.due_s);
         Ok(wanted)
     }
 
@@ -138,14 +139,14 @@ impl Opened {
         is_postponed
     }
 
-    /// A purchase's line is booked under its row's key and present reference.
+    /// A purchase's line is booked under its row's key, with the row's present names, dates, address and limits.
     fn follow_row(&self, purchase: &Purchase, line: &v1::PricedLine, wanted: &mut Wanted) {
         wanted.key = line_key::new(&purchase.content.id, line.row_id);
         wanted.objective = line.objective;
 
-        let row = purchase.row(line.row_id).filter(|row| self.describes(row, &wanted.order));
-        if let Some(order) = row.and_then(|row| row.order.as_ref()) {
-            wanted.order.reference.clone_from(&order.reference);
+        if let Some(order) = purchase.row(line.row_id).and_then(|row| self.present_order(row, &wanted.order))
+        {
+            wanted.order = order;
         } else {
             let message = msg!(
                 "quotation-row-changed",
@@ -155,16 +156,16 @@ impl Opened {
         }
     }
 
-    /// Whether a row still asks for the work of a quoted order.
-    fn describes(&self, row: &v1::PurchaseRow, quoted: &v1::Order) -> bool {
-        match quoted.options.as_ref().and_then(|options| options.answer.as_ref()) {
-            Some(answer) => {
-                self.state.enquiry(&answer.enquiry_id).is_none_or(|it| row_enquiries::counts_for(it, row))
-            }
-            None => row
-                .order
-                .as_ref()
-                .is_some_and(|it| Work::of(it) == Work::of(quoted) && it.route == quoted.route),
-        }
+    /// None if the row no longer asks for the quoted work or quantity.
+    fn present_order(&self, row: &v1::PurchaseRow, quoted: &v1::Order) -> Option<v1::Order> {
+        let own = row.order.clone().filter(|_| row_enquiries::quantities(row).contains(&quoted.quantity))?;
+        let Some(answer) = quoted.options.as_ref().and_then(|options| options.answer.as_ref()) else {
+            let is_same = Work::of(&own) == Work::of(quoted) && own.route == quoted.route;
+            return is_same.then_some(v1::Order { quantity: quoted.quantity, ..own });
+        };
+
+        let is_same =
+            self.state.enquiry(&answer.enquiry_id).is_none_or(|it| row_enquiries::counts_for(it, row));
+        is_same.then(|| row_enquiries::with_answer(own, quoted.clone()))
     }
 }

@@ -10,6 +10,7 @@ pub(super) mod pricing;
 pub(super) mod purchase;
 pub(super) mod row_enquiries;
 pub(super) mod saving;
+pub(super) mod single_row;
 pub(super) mod stored;
 
 pub(super) use stored::Locks;

@@ -1,12 +1,12 @@
 //! The prices of a basket. A cell is one line at one quantity.
 
 use super::{LINES_MAX, QUANTITIES_MAX, header};
-use crate::api::booking::read_terms;
 use crate::api::order::{self, Automatic};
 use crate::api::status::{failure, refused};
 use crate::api::{Core, quote};
 use crate::planner::list::{BasketDates, Item, Planned};
 use crate::wire::Mapped as _;
+use crate::wire::booking::read_terms;
 use millpool_alliance::arrange::Lot;
 use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::ledger::share;

@@ -53,7 +53,7 @@ impl Purchase {
         }
     }
 
-    fn reference(&self) -> &str {
+    pub(super) fn reference(&self) -> &str {
         if self.content.number.is_empty() { &self.content.id } else { &self.content.number }
     }
 
@@ -101,7 +101,7 @@ impl Purchase {
     pub(in crate::api) async fn store(mut self, core: &Core) -> Result<(), Status> {
         let state = core.applied();
         for row in &mut self.content.rows {
-            row.booking.take_if(|booking| is_held(&state, booking));
+            row.booking.take_if(|booking| has_status(&state, booking, BookingStatus::Held));
         }
         self.close_enquiries(core).await?;
 
@@ -138,9 +138,9 @@ impl Purchase {
     }
 }
 
-fn is_held(state: &State, booking: &v1::LineBooking) -> bool {
+pub(in crate::api) fn has_status(state: &State, booking: &v1::LineBooking, status: BookingStatus) -> bool {
     let lot = BookingId::parse(&booking.booking_id).ok().and_then(|id| state.bookings().get(&id));
-    lot.is_some_and(|lot| lot.status == BookingStatus::Held)
+    lot.is_some_and(|lot| lot.status == status)
 }
 
 /// Deletes a purchase that is past its time, once its quotations and enquiries are too.

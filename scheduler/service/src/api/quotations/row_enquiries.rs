@@ -33,7 +33,9 @@ impl Work {
     pub(super) fn of(order: &v1::Order) -> Work {
         let details = order.details.clone().unwrap_or_default();
         let options = order.options.clone().unwrap_or_default();
-        let supplies = order.supplies.unwrap_or_default();
+        let mut supplies = order.supplies.unwrap_or_default();
+        supplies.outside_steps &= !order.outside_step_before.is_empty()
+            || order.route.iter().any(|step| !step.outside_step.is_empty());
 
         Work {
             material: order.material.clone(),
@@ -79,6 +81,31 @@ pub(in crate::api) fn counts_for(enquiry: &Enquiry, row: &v1::PurchaseRow) -> bo
     is_of(enquiry, row)
         && quantities(row).contains(&(enquiry.order.quantity as u32))
         && row.order.as_ref().is_some_and(|order| Work::of(order) == Work::of(&wire::order(&enquiry.order)))
+}
+
+/// The buyer's order with everything that a plant has stated.
+pub(in crate::api) fn with_answer(own: v1::Order, answered: v1::Order) -> v1::Order {
+    let v1::OrderDetails { drawings, diameter_mm, .. } = answered.details.unwrap_or_default();
+    let v1::OrderOptions { excluded_members, allowed_members, material_supply, .. } =
+        own.options.unwrap_or_default();
+
+    v1::Order {
+        quantity: answered.quantity,
+        size: answered.size,
+        mass_g: answered.mass_g,
+        supplies: answered.supplies,
+        route: answered.route,
+        wait_before_s: answered.wait_before_s,
+        outside_step_before: answered.outside_step_before,
+        details: Some(v1::OrderDetails { drawings, diameter_mm, ..own.details.unwrap_or_default() }),
+        options: Some(v1::OrderOptions {
+            excluded_members,
+            allowed_members,
+            material_supply,
+            ..answered.options.unwrap_or_default()
+        }),
+        ..own
+    }
 }
 
 /// Closes an enquiry, unless it has ended already.
