@@ -23,7 +23,7 @@ const ALLIANCE: u8 = 0;
 /// A part's estimate, and what became of it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct IndicatedPart {
-    /// The checksum of its model, number, material and blank.
+    /// The checksum of its buyer, model, number, material and blank.
     pub key: u64,
     /// The estimated run time of one piece.
     pub estimated_ms: i64,

@@ -45,9 +45,9 @@ pub struct Agreement {
 pub struct SharedDelivery {
     /// The plant that drives.
     pub plant: PlantId,
-    /// The least that it earns for that.
+    /// The minimum in the payer's price.
     pub minimum_fen: i64,
-    /// The latest of the orders' promises, which are all for one day.
+    /// The earliest of the orders' promises, which are all for one day.
     pub due: i64,
     /// The bookings that have joined, in the order of their ids. It carries their lots that still end at the plant.
     pub orders: Vec<BookingId>,

@@ -35,9 +35,14 @@ impl State {
         self.working_before(None, by, self.fulfilment_rules().material_transit_s)
     }
 
-    /// When a lot must arrive: by its promise, or later on that day with the delivery that it shares.
+    /// Whether the plan has a lot ready in time to arrive by then.
+    pub(crate) fn can_arrive_by(&self, lot: &Booking, by: i64) -> bool {
+        lot.completes_at().is_some_and(|end| self.handed_over_at(&lot.order, Some(lot.id), end) <= by)
+    }
+
+    /// When a lot is to arrive: with its shared delivery if it is ready for that, and never after its promise.
     pub(crate) fn arrival_due(&self, lot: &Booking) -> i64 {
-        let shared = self.delivery_of(lot).map_or(0, |found| found.delivery.due);
-        if self.is_same_day(shared, lot.promise.by) { shared.max(lot.promise.by) } else { lot.promise.by }
+        let shared = self.delivery_of(lot).map(|found| found.delivery.due);
+        shared.filter(|due| *due < lot.promise.by && self.can_arrive_by(lot, *due)).unwrap_or(lot.promise.by)
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! The first order, its payer, has the plant's minimum in its price, and the others pay only by mass and piece. If the payer is
 //! cancelled, moved or amended away, it still pays what the others lack of the minimum. So no other order's price rises, and the
-//! plant never drives for less.
+//! plant never drives for less. An order with a higher minimum adds the difference.
 
 use super::types::{AgreedSupplies, SupplyRate};
 use crate::base::id::{BookingId, PlantId};
@@ -21,7 +21,7 @@ pub(super) struct Found<'a> {
 }
 
 impl State {
-    pub(super) fn is_same_day(&self, a: i64, b: i64) -> bool {
+    pub(crate) fn is_same_day(&self, a: i64, b: i64) -> bool {
         let offset_s = i64::from(self.policy.commercial.offset_s());
         a.saturating_add(offset_s).div_euclid(DAY_S) == b.saturating_add(offset_s).div_euclid(DAY_S)
     }
@@ -101,16 +101,38 @@ impl State {
         lots.filter(|lot| self.delivering_plant(lot) == Some(&delivery.plant))
     }
 
-    /// What a delivery lacks of its minimum since its payer has left; None if nothing, or if it carries nothing.
-    fn shortfall_fen(&self, payer: BookingId, delivery: &SharedDelivery) -> Option<i64> {
-        let mut paid_fen = None;
-        for lot in self.carried_lots(delivery) {
-            if lot.id.whole() == payer {
-                return None;
-            }
-            *paid_fen.get_or_insert(0) += self.delivery_pay_fen(&lot);
+    pub(super) fn highest_minimum_fen(&self, delivery: &SharedDelivery) -> i64 {
+        self.carried_lots(delivery)
+            .filter_map(|lot| Some(self.agreed_delivery_rate(&lot)?.minimum_fen))
+            .fold(delivery.minimum_fen, i64::max)
+    }
+
+    /// What a delivery's lots lack of its highest minimum.
+    pub(super) fn below_minimum_fen(&self, delivery: &SharedDelivery) -> i64 {
+        let paid_fen: i64 = self.carried_lots(delivery).map(|lot| self.delivery_pay_fen(&lot)).sum();
+        self.highest_minimum_fen(delivery) - paid_fen
+    }
+
+    /// What a payer owes of that since it has left; None if nothing, or if the delivery carries nothing.
+    pub(super) fn shortfall_fen(&self, payer: BookingId, delivery: &SharedDelivery) -> Option<i64> {
+        self.carried_lots(delivery).next()?;
+        if self.carried_lots(delivery).any(|lot| lot.id.whole() == payer) {
+            return None;
         }
-        Some(delivery.minimum_fen - paid_fen?).filter(|fen| *fen > 0)
+
+        Some(self.below_minimum_fen(delivery).min(delivery.minimum_fen)).filter(|fen| *fen > 0)
+    }
+
+    /// What a payer's delivery costs even without its own pieces, because it carries good ones of other orders.
+    pub(crate) fn delivery_for_others_fen(&self, lot: &Booking) -> i64 {
+        let Some(found) = self.delivery_of(lot).filter(|found| found.payer == lot.id) else { return 0 };
+        let paid_fen = self
+            .carried_lots(found.delivery)
+            .filter(|other| other.id != lot.id && (other.is_open() || other.pieces_delivered() > 0))
+            .map(|other| self.delivery_pay_fen(&other))
+            .reduce(|sum, fen| sum + fen);
+
+        paid_fen.map_or(0, |fen| (self.highest_minimum_fen(found.delivery) - fen).max(0))
     }
 
     /// The lines for the deliveries that a booking has left. They belong to its first lot, and are charged at once.

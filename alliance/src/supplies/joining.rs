@@ -1,13 +1,15 @@
 //! Joining and leaving shared deliveries.
 //!
 //! Orders share one if they have the same buyer, reference and address, end at the same plant, and are promised for the same day.
+//! It is due at the earliest of their promises, so the plan must have all of them ready for that.
 
 use super::types::{PricedSupplies, SupplyRate};
 use crate::base::id::BookingId;
 use crate::orders::agreement::SharedDelivery;
-use crate::orders::booking::Booking;
+use crate::orders::booking::{Booking, Status};
 use crate::orders::order::Order;
 use crate::state::State;
+use std::cmp::Ordering;
 use std::sync::Arc;
 
 /// How a booking has come by its lots.
@@ -25,6 +27,8 @@ struct Joined {
     /// In the payer's agreement; None if the payer has travelled alone so far.
     index: Option<usize>,
     delivery: SharedDelivery,
+    /// What the new order pays, unless it is the payer.
+    fen: i64,
 }
 
 fn address(order: &Order) -> &str {
@@ -51,14 +55,14 @@ impl State {
     pub(crate) fn share_deliveries(&mut self, id: BookingId, by: i64, placed: Placed<'_>) {
         let lots = self.lots(&id);
         if let Placed::AsBefore(was) = placed {
-            let is_same =
-                has_same_destination(&was.order, &lots[0].order) && self.is_same_day(was.promise.by, by);
+            let is_same = has_same_destination(&was.order, &lots[0].order) && was.promise.by == by;
             if is_same || !was.order.supplies().delivery || lots.iter().any(|lot| self.ask_has_left(lot.id)) {
                 return;
             }
         }
 
         let has_shared = self.shares_delivery(id);
+        let old_payers = self.joined_payers(id);
         if has_shared {
             self.leave_deliveries(id);
         }
@@ -66,35 +70,78 @@ impl State {
         // The first lot comes last, because it also pays for the deliveries that no lot has rejoined.
         for lot in lots.iter().rev() {
             let lone_fen = self.lone_delivery_fen(lot);
-            let shared_fen = self.fen_without_minimum(lot);
-            let joined = self.delivery_for(lot, by).filter(|it| it.payer == id || shared_fen < lone_fen);
+            let joined = self.delivery_for(lot, by).filter(|it| it.payer == id || it.fen < lone_fen);
             if joined.is_none() && !has_shared {
                 continue;
             }
 
-            let fen = if joined.as_ref().is_some_and(|it| it.payer != id) { shared_fen } else { lone_fen };
+            let fen = joined.as_ref().filter(|it| it.payer != id).map_or(lone_fen, |it| it.fen);
             if let Some(joined) = joined {
                 self.join_delivery(id, joined);
             }
             self.set_delivery_pay(lot, fen);
+            self.set_delivery_price(lot, fen + self.left_deliveries_fen(lot));
+        }
 
-            let left_fen: i64 = self.left_delivery_lines(lot).iter().map(|line| line.pay_fen).sum();
-            self.set_delivery_price(lot, fen + left_fen);
+        for payer in old_payers {
+            self.lower_delivery_price(payer);
+        }
+    }
+
+    fn joined_payers(&self, id: BookingId) -> Vec<BookingId> {
+        self.agreement(id).map(|it| it.delivered_with.clone()).unwrap_or_default()
+    }
+
+    fn left_deliveries_fen(&self, lot: &Booking) -> i64 {
+        self.left_delivery_lines(lot).iter().map(|line| line.pay_fen).sum()
+    }
+
+    /// Takes the trips that no order needs any more out of a payer's price.
+    fn lower_delivery_price(&mut self, payer: BookingId) {
+        let Some(lot) = self.bookings().get(&payer).filter(|lot| lot.is_open()).cloned() else { return };
+        let fen = self.delivery_pay_fen(&lot) + self.left_deliveries_fen(&lot);
+
+        if fen < self.promised_supplies(&lot).delivery_fen {
+            self.set_delivery_price(&lot, fen);
         }
     }
 
     /// Follows a change of a lot that shares a delivery. One that `has_moved` joins the orders at its new plant.
     pub(super) fn follow_delivery(&mut self, lot: &Booking, has_moved: bool) {
         if has_moved && let Some(joined) = self.delivery_for(lot, lot.promise.by) {
-            let fen = self.fen_without_minimum(lot).max(self.promised_supplies(lot).delivery_fen);
+            let fen = joined.fen.max(self.promised_supplies(lot).delivery_fen);
             if fen < self.delivery_pay_fen(lot) && joined.payer != lot.id.whole() {
                 self.join_delivery(lot.id.whole(), joined);
                 self.set_delivery_pay(lot, fen);
             }
         }
 
-        let payers = self.agreement(lot.id).map(|it| it.delivered_with.clone()).unwrap_or_default();
+        let payers = self.joined_payers(lot.id);
+        for payer in payers.iter().copied().chain([lot.id.whole()]) {
+            self.pass_on_excess(payer);
+        }
         self.on_delivery_changed(&payers);
+    }
+
+    /// Limits a cancelled payer to its promised delivery price. A stand-in earns the rest with an order that it still delivers.
+    fn pass_on_excess(&mut self, payer: BookingId) {
+        let lots = self.lots(&payer);
+        if !lots.iter().all(|lot| lot.status == Status::Cancelled && lot.order.supplies().delivery) {
+            return;
+        }
+
+        let mut promised_fen: i64 = lots.iter().map(|lot| self.promised_supplies(lot).delivery_fen).sum();
+        for delivery in self.agreement(payer).map(|it| it.deliveries.clone()).unwrap_or_default() {
+            let shortfall_fen = self.shortfall_fen(payer, &delivery).unwrap_or(0);
+            let Some(next) = self.carried_lots(&delivery).next() else { continue };
+
+            if shortfall_fen > promised_fen {
+                let excess_fen = self.below_minimum_fen(&delivery) - promised_fen;
+                self.set_delivery_pay(&next, self.delivery_pay_fen(&next) + excess_fen);
+                self.on_delivery_changed(&[next.id.whole()]);
+            }
+            promised_fen = (promised_fen - shortfall_fen).max(0);
+        }
     }
 
     fn fen_without_minimum(&self, lot: &Booking) -> i64 {
@@ -106,7 +153,6 @@ impl State {
     fn delivery_for(&self, lot: &Booking, by: i64) -> Option<Joined> {
         let plant =
             self.delivering_plant(lot).filter(|_| self.may_share_delivery(&lot.order, Some(lot.id)))?;
-        let minimum_fen = self.agreed_delivery_rate(lot)?.minimum_fen;
         let goes_along = |other: &&Arc<Booking>| {
             other.id != lot.id.whole()
                 && other.buyer == lot.buyer
@@ -118,31 +164,36 @@ impl State {
 
         self.bookings_by_reference(&lot.order.reference)
             .filter(goes_along)
-            .filter_map(|other| self.joined_with(other, lot.id.whole(), by))
-            .find(|joined| joined.delivery.minimum_fen >= minimum_fen || joined.payer == lot.id.whole())
+            .find_map(|other| self.joined_with(other, lot, by))
     }
 
-    fn joined_with(&self, other: &Booking, id: BookingId, by: i64) -> Option<Joined> {
-        let mut joined = match self.delivery_of(other) {
-            Some(it) => Joined { payer: it.payer, index: Some(it.index), delivery: it.delivery.clone() },
-            None => Joined { payer: other.id, index: None, delivery: self.lone_delivery(other)? },
+    fn joined_with(&self, other: &Booking, lot: &Booking, by: i64) -> Option<Joined> {
+        let (payer, index, mut delivery) = match self.delivery_of(other) {
+            Some(it) => (it.payer, Some(it.index), it.delivery.clone()),
+            None => (other.id, None, self.lone_delivery(other)?),
         };
-        let delivery = &mut joined.delivery;
+        let carried: Vec<_> = self.carried_lots(&delivery).filter(|it| it.id != lot.id).collect();
+        let due = carried.iter().map(|it| it.promise.by).min()?;
 
-        // A buyer that pays for overtime has bought the hour, and not only the day.
-        let is_rush = |id: &BookingId| self.agreed_overtime_fen(*id) > 0;
-        let delays_rush =
-            by < delivery.due && is_rush(&id) || by > delivery.due && delivery.orders.iter().any(is_rush);
-        let has_left = self.carried_lots(delivery).any(|lot| self.ask_has_left(lot.id));
-        if delays_rush || has_left || !self.is_same_day(delivery.due, by) {
+        let keeps_promises = match by.cmp(&due) {
+            Ordering::Less => carried.iter().all(|it| self.can_arrive_by(it, by)),
+            Ordering::Equal => true,
+            Ordering::Greater => self.can_arrive_by(lot, due),
+        };
+        let has_left = carried.iter().any(|it| self.ask_has_left(it.id));
+        if !keeps_promises || has_left || !self.is_same_day(due, by) {
             return None;
         }
 
-        delivery.due = delivery.due.max(by);
-        if let Err(at) = delivery.orders.binary_search(&id) {
-            delivery.orders.insert(at, id);
+        let paid_fen = carried.iter().map(|it| self.delivery_pay_fen(it)).sum::<i64>()
+            + self.shortfall_fen(payer, &delivery).unwrap_or(0);
+        delivery.due = due.min(by);
+        if let Err(at) = delivery.orders.binary_search(&lot.id.whole()) {
+            delivery.orders.insert(at, lot.id.whole());
         }
-        Some(joined)
+
+        let fen = self.fen_without_minimum(lot).max(self.highest_minimum_fen(&delivery) - paid_fen);
+        Some(Joined { payer, index, delivery, fen })
     }
 
     /// The delivery of a lot that travels alone; None unless that pays the whole minimum.
@@ -158,7 +209,7 @@ impl State {
         })
     }
 
-    fn join_delivery(&mut self, id: BookingId, Joined { payer, index, delivery }: Joined) {
+    fn join_delivery(&mut self, id: BookingId, Joined { payer, index, delivery, .. }: Joined) {
         let was_due = index.and_then(|index| Some(self.agreement(payer)?.deliveries[index].due));
         if was_due != Some(delivery.due) {
             self.on_delivery_changed(&delivery.orders);

@@ -51,6 +51,7 @@ impl State {
 
         self.edit_traveller(was.first.id, |state, t| {
             t.log(state.now, 0, msg!("event-amended", "The order was amended"));
+            was.lots.iter().for_each(|old| state.review_short_times(t, old));
             if !keeps_lots {
                 was.lots.iter().for_each(|old| state.follow_replaced(t, old));
                 t.lots.truncate(state.lots(&t.booking).len());
@@ -59,6 +60,18 @@ impl State {
                 }
             }
         });
+    }
+
+    /// Offers a lot's accepted jobs again if an amendment, such as a new model, shows that its times are short.
+    fn review_short_times(&self, t: &mut Traveller, old: &Booking) {
+        let is_short = self.bookings().get(&old.id).is_some_and(|new| self.ask_has_short_times(new));
+        if !is_short || self.ask_has_short_times(old) {
+            return;
+        }
+
+        for job in t.jobs.iter_mut().filter(|job| job.lot == old.id && job.stage == JobStage::Accepted) {
+            job.stage = JobStage::Provisional;
+        }
     }
 
     fn follow_replaced(&mut self, t: &mut Traveller, old: &Booking) {

@@ -68,7 +68,7 @@ impl State {
         }
     }
 
-    fn uncounted_parts(&self) -> impl Iterator<Item = &IndicatedPart> {
+    pub(super) fn uncounted_parts(&self) -> impl Iterator<Item = &IndicatedPart> {
         self.indicated_parts().filter(|part| !part.is_counted && part.answer.is_some())
     }
 

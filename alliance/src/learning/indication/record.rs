@@ -3,9 +3,9 @@
 use super::{Blank, ConfirmedPrice, Estimate, IndicatedPart, MeasuredLot};
 use crate::base::encoding::checksum;
 use crate::base::format::Format;
-use crate::base::id::BookingId;
+use crate::base::id::{BookingId, PrincipalId};
 use crate::capacity::registry::Machine;
-use crate::orders::booking::Booking;
+use crate::orders::booking::{Booking, Status};
 use crate::orders::details::Drawing;
 use crate::orders::lots::Whole;
 use crate::orders::order::Order;
@@ -43,10 +43,20 @@ impl State {
         self.indications.parts.values().map(|part| &**part)
     }
 
-    /// An order's part, if it has a STEP model and is cut from solid.
-    pub(super) fn modelled_part(&self, order: &Order) -> Option<ModelledPart> {
+    /// A buyer's part, if it has an estimate. Buyers never share a record.
+    pub(super) fn modelled_part(&self, buyer: &PrincipalId, order: &Order) -> Option<ModelledPart> {
         let details = order.details.as_ref()?;
         let model = details.drawings.iter().find(|file| is_model(file))?;
+
+        Some(ModelledPart {
+            estimate: self.model_estimate(order)?,
+            key: checksum(&((buyer, &model.sha256), part_key(&details.part), &order.material, order.size)),
+        })
+    }
+
+    /// An order's estimate, if it has a STEP model and is cut from solid.
+    pub(super) fn model_estimate(&self, order: &Order) -> Option<Estimate> {
+        let details = order.details.as_ref().filter(|it| it.drawings.iter().any(is_model))?;
         let is_cut = order.route.iter().any(|operation| CUTTING_CLASSES.contains(&operation.class.name()));
         if self.format < Format::V19 || order.is_slot() || !is_cut {
             return None;
@@ -58,20 +68,42 @@ impl State {
             is_round: details.diameter_mm > 0,
             mass_g: Some(order.mass_g).filter(|mass_g| *mass_g > 0),
         };
-        Some(ModelledPart {
-            estimate: blank.estimate().ok()?,
-            key: checksum(&(&model.sha256, part_key(&details.part), &order.material, order.size)),
-        })
+        blank.estimate().ok()
     }
 
     /// Records the answers that were booked. Bookings numbered above `known` are new.
     pub(crate) fn record_confirmed_prices(&mut self, known: u64) {
+        self.drop_cancelled_prices();
+
         for id in (known + 1..=self.bookings_given).map(BookingId::numbered) {
-            if let Some(part) = self.bookings().get(&id).and_then(|lot| self.modelled_part(&lot.order))
+            if let Some(part) =
+                self.bookings().get(&id).and_then(|lot| self.modelled_part(&lot.buyer, &lot.order))
                 && let Some(answer) = self.confirmed_price(id, &part.estimate)
             {
                 self.edit_indicated(&part, |row| row.answer = Some(answer));
                 self.calibrate_prices();
+            }
+        }
+    }
+
+    /// Drops the answers of bookings that this entry has cancelled, unless a factor has used them.
+    fn drop_cancelled_prices(&mut self) {
+        let is_cancelled = |lot: &Arc<Booking>| !lot.is_open() && lot.status != Status::Completed;
+        if !self.changes.bookings.values().any(is_cancelled) {
+            return;
+        }
+
+        let is_void =
+            |answer: &ConfirmedPrice| self.changes.bookings.get(&answer.booking).is_some_and(is_cancelled);
+        let parts: Vec<IndicatedPart> = self
+            .uncounted_parts()
+            .filter(|part| part.answer.as_ref().is_some_and(is_void))
+            .cloned()
+            .collect();
+        for part in parts {
+            self.indications.parts.take(&part.key);
+            if part.measured.is_some() {
+                self.indications.parts.put(part.key, Arc::new(IndicatedPart { answer: None, ..part }));
             }
         }
     }
@@ -105,7 +137,7 @@ impl State {
     /// Records a lot's time once all its operations are measured, and drops it if a finish is withdrawn.
     pub(crate) fn record_measured_lot(&mut self, id: BookingId) {
         let Some(lot) = self.bookings().get(&id) else { return };
-        let Some(part) = self.modelled_part(&lot.order) else { return };
+        let Some(part) = self.modelled_part(&lot.buyer, &lot.order) else { return };
 
         let measured = self.measured_lot(lot);
         let before = self.indications.parts.get(&part.key).and_then(|row| row.measured.as_ref());

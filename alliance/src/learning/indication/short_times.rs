@@ -56,6 +56,10 @@ impl State {
     #[doc(hidden)]
     pub fn short_times(&self, buyer: &PrincipalId, order: &Order) -> Option<ShortTimes> {
         let times = self.short_times_of_model(order)?;
+        let part = self.modelled_part(buyer, order)?;
+        if times.is_backed_by(self.indications.parts.get(&part.key).and_then(|row| row.known_ms())) {
+            return None;
+        }
 
         // The part may have been measured without its model, or before format 19.
         let measured = order.route.iter().enumerate().map(|(k, operation)| {
@@ -64,18 +68,17 @@ impl State {
         (!times.is_backed_by(measured.sum())).then_some(times)
     }
 
-    /// [`State::short_times`] for the planner, which does not know an order's buyer.
+    /// [`State::short_times`] for the planner, which does not know an order's buyer, and so uses nobody's records.
     pub(crate) fn short_times_of_model(&self, order: &Order) -> Option<ShortTimes> {
-        let part = self.modelled_part(order)?;
-        let times = ShortTimes { stated_ms: stated_piece_ms(order), estimated_ms: part.estimate.piece_ms };
+        let estimate = self.model_estimate(order)?;
+        let times = ShortTimes { stated_ms: stated_piece_ms(order), estimated_ms: estimate.piece_ms };
         if times.stated_ms * SHORT_FACTOR >= times.estimated_ms {
             return None;
         }
 
         let is_backed =
             order.booked_answer().is_some_and(|answer| self.has_plant_times(order, &answer.plant))
-                || times.is_backed_by(programs_ms(order))
-                || times.is_backed_by(self.indications.parts.get(&part.key).and_then(|row| row.known_ms()));
+                || times.is_backed_by(programs_ms(order));
         (!is_backed).then_some(times)
     }
 }

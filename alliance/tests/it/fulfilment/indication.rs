@@ -21,14 +21,16 @@ fn housing(model: u8, run_s: i64) -> Order {
     order
 }
 
-/// Whether a plant that accepts automatically must review an order. The plan must have expected the same.
+/// Whether a plant that accepts automatically must review an order. The plan must have expected the same, except that
+/// it reads no part's record.
 fn is_reviewed(shop: &mut Shop, order: Order) -> bool {
     let state = &shop.alliance.state;
     let review_ends = state.review_ends(&order, &state.stations().get(&machine_id("c")).unwrap().machine);
+    let has_record = state.indicated_parts().next().is_some();
 
     shop.book(order, &[("c", shop.alliance.now + HOUR)]);
     let is_offered = shop.job("c").stage == JobStage::Offered;
-    assert_eq!(review_ends, is_offered.then_some(shop.job("c").review_by));
+    assert_eq!(review_ends, (is_offered || has_record).then_some(shop.job("c").review_by));
 
     shop.cancel("op").unwrap();
     is_offered
@@ -181,4 +183,34 @@ fn one_pair_of_companies_cannot_set_the_factor() {
 
     let factors = [1, 2, 3].map(|n| confirm(&mut shop, n, n, 80));
     assert_eq!(factors, [None, None, Some(800)]);
+}
+
+#[test]
+fn a_model_that_is_added_later_has_short_times_reviewed() {
+    for (run_s, stage) in [(6, JobStage::Offered), (600, JobStage::Accepted)] {
+        let mut shop = Shop::new();
+        shop.book(Order { details: None, ..housing(1, run_s) }, &[("a", SOON)]);
+
+        shop.amend(housing(1, run_s), Default::default()).unwrap();
+        assert_eq!(shop.job("a").stage, stage);
+    }
+}
+
+#[test]
+fn another_buyers_answer_backs_nothing() {
+    let mut shop = Shop::new();
+    book_answer(&mut shop, "li", "a", housing(1, 180), 0);
+
+    assert!(is_reviewed(&mut shop, housing(1, 180)));
+}
+
+#[test]
+fn a_cancelled_price_leaves_the_batch() {
+    let mut shop = Shop::new();
+    confirm(&mut shop, 0, 0, 100);
+    confirm(&mut shop, 1, 1, 100);
+
+    shop.id = BookingId::numbered(1);
+    shop.cancel("op").unwrap();
+    assert_eq!(shop.alliance.state.price_batch().prices, 1);
 }

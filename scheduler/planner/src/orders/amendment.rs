@@ -65,6 +65,12 @@ struct Choice {
 
 impl Amendment<'_> {
     fn best(&self, is_same_work: bool) -> Result<Proposal, Refusal> {
+        if self.lacks_review_time()
+            && let Ok(found) = self.replaced()
+        {
+            return Ok(found.proposal);
+        }
+
         let most_lots = self.order.lots_max().max(self.whole.first.order.lots_max());
         let may_keep = is_same_work && self.whole.lots.len() as i64 <= most_lots;
         let mut kept = may_keep.then(|| self.kept().ok()).flatten();
@@ -75,15 +81,33 @@ impl Amendment<'_> {
         // The state does not check when material can arrive, so only the search may place work with other material.
         let may_stay = kept.is_none() && self.order.has_material_of(&self.whole.first.order);
         let stayed = may_stay.then(|| self.in_place()).flatten();
-        let searched = self.state.for_replacing(self.whole, &self.order).and_then(|vacated| {
-            self.searched(&vacated.reopened_for(self.whole, &self.order), &self.order, false)
-        });
 
-        match (kept.or(stayed), searched) {
+        match (kept.or(stayed), self.replaced()) {
             (Some(booked), Ok(found)) if self.is_better(&found, &booked) => Ok(found.proposal),
             (Some(booked), _) => Ok(booked.proposal),
             (None, searched) => Ok(searched?.proposal),
         }
+    }
+
+    fn replaced(&self) -> Result<Choice, Refusal> {
+        let vacated = self.state.for_replacing(self.whole, &self.order)?;
+        self.searched(&vacated.reopened_for(self.whole, &self.order), &self.order, false)
+    }
+
+    /// Whether the times become short, and the booked work would start before its plant has reviewed them.
+    fn lacks_review_time(&self) -> bool {
+        let is_short = |order: &Order| self.state.short_times(&self.whole.first.buyer, order).is_some();
+        if !is_short(&self.order) || is_short(&self.whole.order()) {
+            return false;
+        }
+
+        let mut places = self.whole.lots.iter().flat_map(|lot| &lot.steps).flat_map(|step| &step.place);
+        places.any(|place| {
+            let station = self.state.stations().get(&place.machine);
+            station
+                .and_then(|it| self.state.review_ends(&self.order, &it.machine))
+                .is_some_and(|end| place.start < end)
+        })
     }
 
     /// Whether the lots serve as they are. With the same dates the old promise stands, whatever is left of its reserve.

@@ -81,7 +81,8 @@ async fn a_short_time_is_questioned_and_reviewed_until_it_is_measured() {
     write(&beta, "BillingService/CorrectUsage", usage).await.ok();
 
     let repeat = buyer.rpc("BookingService/Quote", json!({ "order": order })).await.ok().to_string();
-    assert!(!repeat.contains(warning) && !repeat.contains("REVIEW_PENDING"), "{repeat}");
+    assert!(!repeat.contains(warning), "{repeat}");
+    assert!(repeat.contains("REVIEW_PENDING"), "the dates reveal no buyer's record: {repeat}");
 
     let rpc = "IndicationService/GetIndicationAccuracy";
     let parts = json!([{ "bookingId": ID, "estimatedMs": "2430000", "measuredMs": "400000" }]);

@@ -28,8 +28,18 @@ impl State {
             latest = self.working_before(plant, latest, 1) + 1;
         }
 
-        leg.send_by = if ready_at <= latest { latest } else { self.working_after(plant, ready_at, trip_s) };
+        let send_by = if ready_at <= latest { latest } else { self.working_after(plant, ready_at, trip_s) };
+        leg.send_by = self.within_shift(lot, ready_at, send_by).unwrap_or(send_by);
         leg.due = due.max(self.handed_over_at(&lot.order, Some(lot.id), ready_at));
+    }
+
+    /// The last time up to `by`, on that day, at which a lot is ready and its last machine's shift has not ended.
+    fn within_shift(&self, lot: &Booking, ready_at: i64, by: i64) -> Option<i64> {
+        let place = lot.steps.last()?.place.as_ref()?;
+        let shift = self.stations().get(&place.machine)?.open.between(ready_at - 1, by).last()?;
+        let is_working_time = self.working_after(None, shift.end - 1, 1) == shift.end;
+
+        (is_working_time && self.is_same_day(shift.end, by)).then_some(shift.end)
     }
 
     /// Parts that have left are due one trip later, whatever their promise.
@@ -67,7 +77,7 @@ impl State {
 
         let is_awaited = lot.is_open() || self.parts_legs(lot.id).any(|leg| leg.sent_at == 0);
         let ready_at = lot.completes_at().unwrap_or(0).max(floor_tick(now));
-        let late_s = self.handed_over_at(&lot.order, Some(lot.id), ready_at) - self.arrival_due(lot);
+        let late_s = self.handed_over_at(&lot.order, Some(lot.id), ready_at) - lot.promise.by;
         Some(if is_awaited { late_s.max(0) } else { 0 })
     }
 }

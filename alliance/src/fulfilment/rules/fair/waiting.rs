@@ -310,7 +310,7 @@ impl State {
 
         let own_s = self.delay_s(lot.id, |delay| delay.party.is_buyer());
         if lot.status == Status::Completed && self.promises_arrival(&lot.order, Some(lot.id)) {
-            return self.arrived_at(lot).map_or(0, |at| (at - own_s - self.arrival_due(lot)).max(0));
+            return self.arrived_at(lot).map_or(0, |at| (at - own_s - lot.promise.by).max(0));
         }
 
         let dispatch_s = self.delay_s(lot.id, |delay| delay.reason == WaitReason::Delivery);

@@ -72,8 +72,12 @@ impl State {
         let begun = self.worked_pieces(lot, 0);
         let arrived = lot.pieces_for(line.operation).min(begun);
         let cost = |pieces| (fen_for(line, fen, pieces, lot) - line.waived_fen).max(0);
+        let kept_fen = match line.kind {
+            LineKind::Delivery => self.delivery_for_others_fen(lot).min(cost(arrived)),
+            _ => 0,
+        };
         let value = |pieces| match line.kind.rule().lost {
-            Lost::Share => share(cost(begun), pieces, begun),
+            Lost::Share => share(cost(begun), pieces, begun).max(kept_fen),
             Lost::AllOrNothing if pieces > 0 || line.is_kept || has_good_piece(whole) => cost(begun),
             Lost::AllOrNothing => 0,
         };

@@ -102,10 +102,93 @@ fn another_trip_pays_its_own_minimum() {
     shop.on(first()).deliver();
     shop.book(line(), &[("a", tuesday(16))]);
     assert_eq!(price(&shop), 12_000, "after the delivery has left");
+}
 
-    shop.list("a", 1000, |list| list.delivery.as_mut().unwrap().minimum_fen = 5000).unwrap();
-    shop.book(line(), &[("a", tuesday(18))]);
-    assert_eq!(price(&shop), 14_000, "with a higher minimum");
+#[test]
+fn rising_minimums_cost_the_highest_once() {
+    let mut shop = empty();
+    for (hour, minimum_fen, fen) in [(9, 4000, 4000), (11, 5000, 1000), (13, 6000, 1000)] {
+        shop.list("a", 1000, |list| list.delivery.as_mut().unwrap().minimum_fen = minimum_fen).unwrap();
+        shop.book(line(), &[("a", tuesday(hour))]);
+        assert_eq!(price(&shop), 9000 + fen);
+    }
+
+    shop.on(first()).cancel("bo").unwrap();
+    assert_eq!(shop.fen(["bo", "a"]), [4000; 2]);
+}
+
+#[test]
+fn no_order_waits_past_its_promise_for_another() {
+    for starts in [[9, 12], [12, 9]] {
+        let mut shop = empty();
+        for hour in starts {
+            shop.book(Order { due: tuesday(hour + 6), ..line() }, &[("a", tuesday(hour))]);
+        }
+
+        for (id, hour) in [first(), second()].into_iter().zip(starts) {
+            assert_eq!(shop.on(id).parts_leg().due, tuesday(hour + 6));
+            assert_eq!(price(&shop), 12_000);
+        }
+    }
+}
+
+#[test]
+fn each_order_of_a_delivery_is_late_by_its_own_promise() {
+    let mut shop = purchase(Order { due: THURSDAY - 2 * HOUR, ..line() });
+    shop.on(first()).make(0);
+    shop.on(second()).make(0);
+    shop.until(THURSDAY - 4 * HOUR);
+
+    for id in [first(), second()] {
+        shop.on(id).send_parts();
+    }
+    shop.until(THURSDAY);
+    for id in [first(), second()] {
+        let leg = shop.on(id).parts_leg();
+        shop.count("bo", Action::Receive, leg.id, 0).unwrap();
+    }
+    assert_eq!(shop.fen(["bo", "a"]), [21_200 - 180; 2]);
+}
+
+#[test]
+fn a_trip_is_paid_while_any_of_its_orders_has_good_parts() {
+    let mut shop = purchase(line());
+    shop.on(first()).deliver();
+    shop.on(second()).deliver();
+
+    for (id, fen) in [(first(), 12_000), (second(), 0)] {
+        let lot = shop.on(id).lot();
+        shop.count("bo", Action::RejectParts, lot, 20).unwrap();
+        shop.act("a", Action::Credit, shop.t().rejections[0].id, |_| ()).unwrap();
+        assert_eq!(shop.fen(["bo", "a"]), [fen; 2]);
+    }
+}
+
+#[test]
+fn a_cancelled_payer_does_not_pay_a_stand_ins_minimum() {
+    let mut shop = empty();
+    shop.list("a", 1000, |list| list.delivery.as_mut().unwrap().minimum_fen = 6000).unwrap();
+    shop.book(line(), &[("c", tuesday(9))]);
+    shop.book(line(), &[("c", tuesday(11))]);
+    for (id, hour) in [(first(), 9), (second(), 11)] {
+        shop.on(id).on_job("c", Action::DeclineJob, "c").unwrap();
+        shop.replan(PlanKind::Repair, "a", tuesday(hour)).unwrap();
+    }
+
+    shop.on(first()).cancel_as_previewed().unwrap();
+    assert_eq!(shop.fen(["bo", "a"]), [3000; 2]);
+    shop.on(second()).deliver();
+    assert_eq!(shop.fen(["bo", "a"]), [15_000; 2]);
+}
+
+#[test]
+fn parts_leave_before_the_shift_ends() {
+    let mut shop = empty();
+    let mill = Machine { changeover_default_s: 0, ..machine("days", "a", MachineClass::Mill) };
+    shop.alliance.lend(mill, &[(tuesday(8), tuesday(17))]);
+
+    shop.book(Order { due: tuesday(11) + DAY + HOUR / 2, ..line() }, &[("days", tuesday(9))]);
+    assert_eq!(shop.parts_leg().send_by, tuesday(17));
 }
 
 #[test]
@@ -173,6 +256,7 @@ fn an_amendment_pays_for_the_trip_that_it_adds() {
     shop.on(first()).amend(to_other_address(), Layout::default()).unwrap();
     assert_eq!(price(&shop), 14_800);
     shop.on(second()).amend(to_other_address(), Layout::default()).unwrap();
+    assert_eq!([first(), second()].map(|id| price(shop.on(id))), [12_000, 9200]);
     shop.on(first()).deliver();
     shop.on(second()).deliver();
     assert_eq!(shop.fen(["bo", "a"]), [21_200; 2]);
@@ -183,7 +267,7 @@ fn the_time_to_send_follows_from_the_promised_arrival() {
     let mut shop = purchase(Order { due: THURSDAY - 2 * HOUR, ..line() });
     for id in [first(), second()] {
         let leg = shop.on(id).parts_leg();
-        assert_eq!([leg.send_by, leg.due], [THURSDAY - 4 * HOUR, THURSDAY]);
+        assert_eq!([leg.send_by, leg.due], [THURSDAY - 6 * HOUR, THURSDAY - 2 * HOUR]);
     }
 
     let sunday = THURSDAY + 3 * DAY;

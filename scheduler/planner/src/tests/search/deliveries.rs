@@ -1,9 +1,12 @@
 //! Orders with delivery, which costs 5.00 a piece and at least 60.00.
 
 use super::*;
-use crate::list::tests::{commit, preview, promises};
+use crate::list::tests::{commit, preview, preview_as_quoted, promises};
+use millpool_alliance::details::{Details, Drawing};
 use millpool_alliance::fulfilment::{Act, Action, Company, Fulfil, ReviewRule, Site};
 use millpool_alliance::ledger::Account;
+use millpool_alliance::program::Sha256;
+use millpool_alliance::registry::Size;
 use millpool_alliance::{MemberId, Reason};
 
 fn delivering() -> Alliance {
@@ -82,4 +85,48 @@ fn accepting_a_job_with_material_frees_its_review_time_and_its_overtime() {
 
     assert_eq!(alliance.place(&id, 0).unwrap().1, time(1, 8));
     assert!(alliance.state.overtime_of(id).is_empty());
+}
+
+#[test]
+fn one_more_piece_stays_on_its_delivery() {
+    let mut alliance = delivering();
+    configure(&mut alliance, |policy, _| policy.promise_slack_s = 2 * HOUR);
+    let plan = preview_as_quoted(&alliance, &[1, 2].map(|quantity| line(quantity, time(18, 17))));
+    commit(&mut alliance, &plan);
+    let id = BookingId::numbered(2);
+    let promised_by = deal(&alliance, id).by;
+
+    assert_eq!(amend(&mut alliance, id, &line(3, time(18, 17))).by, promised_by);
+    assert_eq!(alliance.state.promised_supplies(alliance.booking(&id)).delivery_fen, 1500);
+}
+
+#[test]
+fn a_row_does_not_wait_for_a_delivery_that_moves_on() {
+    let alliance = delivering();
+    let orders = [line(1, time(1, 23)), line(6, time(18, 17)), line(8, time(18, 17))];
+    let alone = promises(&preview_as_quoted(&alliance, &orders[..1]));
+    let together = promises(&preview_as_quoted(&alliance, &orders));
+
+    assert_eq!(together[&0], alone[&0]);
+    assert_eq!(together[&1].0, together[&2].0);
+}
+
+#[test]
+fn an_amendment_to_short_times_leaves_time_for_the_review() {
+    let mut alliance = delivering();
+    let model = Drawing { sha256: Sha256([1; 32]), name: "block.step".into(), bytes: 1 };
+    let mut order = Order {
+        material_ids: vec!["steel".into()],
+        size: Size { x_mm: 100, y_mm: 100, z_mm: 100 },
+        mass_g: 7800,
+        details: Some(Details { drawings: vec![model], ..Default::default() }.into()),
+        ..line(2, time(18, 17))
+    };
+    alliance.tick(time(0, 19));
+    let id = place(&mut alliance, &order, Objective::Cheapest);
+    assert_eq!(alliance.place(&id, 0).unwrap().1, time(1, 8));
+
+    order.route[0].run_s_per_piece = 6;
+    amend(&mut alliance, id, &order);
+    assert_eq!(alliance.place(&id, 0).unwrap().1, time(1, 12));
 }
