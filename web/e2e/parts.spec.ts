@@ -36,6 +36,7 @@ test('a plant states the times, and the buyer books and repeats the part', async
   await (await todo(page, 'Answer an enquiry')).getByRole('link').click();
   await page.getByText('Drawings (1)').click();
   await expect(page.getByRole('link', { name: '传动轴.pdf' })).toBeVisible();
+  await confirm(page, 'Close');
   await expect(page.getByLabel('Setup time')).toHaveValue('30');
   await page.getByLabel('Time per piece').fill('9');
   await page.locator('summary', { hasText: 'One-off cost' }).click();

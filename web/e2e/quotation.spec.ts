@@ -145,9 +145,11 @@ test('three parts with supplied material go from a quotation to the statement', 
     for (const [kind, amounts] of Object.entries({
       Material: ['¥810.00', '¥405.00', '¥400.00'],
       'Outside steps': ['¥80.00'],
-      Delivery: ['¥60.00', '¥60.00'],
+      Delivery: ['¥60.00'],
     }))
-      await expect(region(page, 'Lines').getByRole('row', { name: kind })).toContainText(amounts);
+      await expect(region(page, 'Lines').getByRole('row', { name: kind })).toHaveText(
+        amounts.map((amount) => new RegExp(amount)),
+      );
   });
 });
 
