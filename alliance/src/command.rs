@@ -345,7 +345,7 @@ impl Command {
     pub fn at_price(self, fen_per_piece: i64) -> Command {
         match fen_per_piece {
             0 => self,
-            _ => Command::carrying(Extension::Priced(Arc::new(Priced { command: self, fen_per_piece }))),
+            _ => Command::carrying(Extension::Priced(Arc::new(Priced::new(self, fen_per_piece)))),
         }
     }
 

@@ -69,6 +69,7 @@ pub struct State {
     pub(crate) feeds: fulfilment::feed::Tables,
     pub(crate) parts: parts::Tables,
     pub(crate) learning: learning::Tables,
+    pub(crate) indications: learning::indication::Tables,
     pub(crate) risks: learning::risks::Tables,
     pub(crate) own: own::Tables,
     pub(crate) documents: documents::Tables,

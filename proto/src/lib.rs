@@ -60,10 +60,12 @@ pub mod path {
     include!(concat!(env!("OUT_DIR"), "/paths.rs"));
 }
 
-/// An order's line in its buyer's own lists. A quotation's line id, such as `Q20261231-001/2`, is none.
+/// An order's line in its buyer's own lists. The id of a quotation's line or a purchase's row, such as
+/// `Q20261231-001/2`, is none.
 #[doc(hidden)]
 pub fn own_line(line: &str) -> &str {
-    let is_quotations =
-        line.chars().filter(|c| !c.is_ascii_digit()).eq("Q-/".chars()) && line.find('-') == Some(9);
-    if is_quotations { "" } else { line }
+    let shape: String = line.chars().filter(|c| !c.is_ascii_digit()).collect();
+    let is_generated = matches!(shape.as_str(), "Q-/" | "P-/") && line.find('-') == Some(9);
+
+    if is_generated { "" } else { line }
 }

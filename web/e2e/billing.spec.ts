@@ -159,7 +159,7 @@ test('the operator closes the month, records a payment once and resolves the dis
   const [dialog, transfer] = [page.getByRole('dialog'), row(page, '渝北机器人 → Alliance')];
   await button(page, 'Close month').click();
   await expect(dialog.getByRole('note').getByRole('listitem')).toHaveText([
-    /registered name, tax number, bank, account number/,
+    /registered name, tax number, address and phone, bank, account number/,
     /北碚机械: bank account, VAT rate/,
     /嘉陵精密: bank account, VAT rate/,
   ]);

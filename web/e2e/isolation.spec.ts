@@ -9,6 +9,7 @@ import { AdminService, Role } from '../src/gen/millpool/v1/admin_pb';
 import { AmendmentService } from '../src/gen/millpool/v1/amendment_pb';
 import { type Booking, BookingService } from '../src/gen/millpool/v1/booking_pb';
 import { CapacityService } from '../src/gen/millpool/v1/capacity_pb';
+import { ResultsService } from '../src/gen/millpool/v1/results_pb';
 import { InsightService } from '../src/gen/millpool/v1/insight_pb';
 import { PeopleService, PersonAction } from '../src/gen/millpool/v1/people_pb';
 import { IndicatorGroup, PlanService } from '../src/gen/millpool/v1/plan_pb';
@@ -133,6 +134,7 @@ test("API: another company's bookings, watches and plan", async () => {
   }
   await expectHidden('costFen', 'auditor', [...others, 'buyer'], (token) => plan(token).getPlan({}));
   await expectRefused([...others, 'buyer'], (token) => plan(token).watchPlan({})[Symbol.asyncIterator]().next());
+  await expectRefused([...others, 'buyer'], (token) => cluster.client(ResultsService, token).comparePlan({}));
   await expectRefused([...others, 'buyer'], (token) => cluster.client(InsightService, token).getInsights({}));
 });
 

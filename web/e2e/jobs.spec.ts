@@ -14,6 +14,7 @@ import { Handover, MaterialSupply } from '../src/gen/millpool/v1/fulfilment_term
 import { choose, describePart } from './support/buyer';
 import { Cluster, midMonthClock } from './support/cluster';
 import { act, addShop, BUYER, CONTACT, drawing, insist, OPERATOR, region, seedRules, todo } from './support/jobs';
+import { startPurchase } from './support/purchase';
 import { book, id, inDays, openAs, tokenOf } from './support/seed';
 import { button, confirm } from './support/shop';
 import { expect, test } from './support/test';
@@ -221,6 +222,7 @@ test('a late answer changes nothing, and an order that nobody takes is cancelled
   const login = await addShop(cluster, 'jialing', '嘉陵精密', 'mill', 120, ReviewRule.ALL);
   const { id: bookingId } = await bookJob();
   await openAs(page, cluster, login);
+  await button(region(page, 'MILL 1'), 'Show 1 more').click();
   await expect(region(page, 'MILL 1')).toContainText('Offered');
   await expect(button(page, 'Start')).toHaveCount(0);
   await button(page, 'Accept').click();
@@ -256,7 +258,7 @@ test('a booking needs a contact, honours exclusions and refuses a stale amendmen
   await confirm(page, 'Save');
   await expect(region(page, 'Who may make')).toContainText('嘉陵精密');
 
-  await page.getByRole('link', { name: 'Quote', exact: true }).click();
+  await startPurchase(page);
   await describePart(page);
   await expect(page.getByRole('article')).toHaveText([/北碚机械/]);
   await choose(page);
@@ -292,10 +294,13 @@ test('the operator sets the rules, and a plant its review rule and webhook', asy
   const rules = async () => (await cluster.client(AdminService).getPolicy({})).policy!.fulfilment;
   const login = await addShop(cluster, 'jialing', '嘉陵精密', 'mill');
 
-  await openAs(page, cluster, OPERATOR, '/settings?tab=policy');
-  await button(page, 'Turn off').click();
-  await confirm(page, 'Turn off');
+  const policy = (await cluster.client(AdminService).getPolicy({})).policy!;
+  policy.fulfilment!.enabled = false;
+  await cluster.client(AdminService).putPolicy({ requestId: id(), policy, expectedRevision: policy.revision });
   expect((await rules())?.enabled).toBeFalsy();
+
+  await openAs(page, cluster, OPERATOR, '/settings?tab=policy');
+  await page.getByText('Advanced settings').click();
   await button(page, 'Use the recommended rules').click();
   await confirm(page, 'Use the recommended rules');
   await page.getByLabel('Time to review a job').fill('2');

@@ -27,7 +27,7 @@ async function choosePassword(page: Page, submit: string) {
 test('an empty server becomes an alliance that finishes an order @main', async ({ page: operator, newPage }) => {
   const [planner, buyer] = [await newPage(), await newPage()];
 
-  await test.step('the operator sets up the server and adds a member', async () => {
+  await test.step('the operator sets up the server', async () => {
     await operator.goto(cluster.url);
     await expect(operator).toHaveURL(`${cluster.url}/setup`);
     await operator.getByLabel('Operator token').fill(cluster.operatorToken);
@@ -35,20 +35,14 @@ test('an empty server becomes an alliance that finishes an order @main', async (
     await operator.getByLabel('Email or phone').fill('operator@alliance.example');
     await choosePassword(operator, 'Create account');
     await expect(operator.getByRole('heading', { name: 'First steps' })).toBeVisible();
-    await operator.getByRole('link', { name: 'Add a member' }).click();
-    await operator.getByLabel('Company name').fill('嘉陵精密');
-    await expect(operator.getByLabel('Company id')).toHaveValue('jljm');
-    await confirm(operator, 'Add');
-    await expect(operator.getByRole('row', { name: /嘉陵精密/ })).toContainText('No plant yet');
   });
 
-  await test.step('a planner is invited and accepts', async () => {
-    await operator.getByRole('link', { name: 'Plan', exact: true }).click();
-    await operator.getByRole('link', { name: 'Invite a planner' }).click();
+  await test.step('a member is invited, and its planner accepts', async () => {
+    await operator.getByRole('link', { name: 'Invite a member' }).click();
     const dialog = operator.getByRole('dialog');
-    await dialog.getByRole('combobox', { name: 'Company' }).click();
-    await operator.getByTitle('嘉陵精密 (jljm)').click();
-    await dialog.getByLabel('Name').fill('生产计划科');
+    await dialog.getByLabel('Company name').fill('嘉陵精密');
+    await expect(dialog.getByLabel('Company id')).toHaveValue('jljm');
+    await dialog.getByLabel('Name', { exact: true }).fill('生产计划科');
     await dialog.getByLabel('Login').fill(PLANNER);
     await button(dialog, 'Create invitation').click();
     await planner.goto(await dialog.getByLabel('Invitation link').inputValue());
@@ -91,7 +85,7 @@ test('an empty server becomes an alliance that finishes an order @main', async (
   await test.step('the buyer books with a drawing, and sends the material', async () => {
     await buyer.getByRole('link', { name: 'Back to sign-in' }).click();
     await signIn(buyer, BUYER, PASSWORD);
-    await buyer.getByRole('link', { name: 'New order' }).click();
+    await buyer.getByRole('link', { name: 'New purchase' }).click();
     const drawing = { name: '法兰盘.pdf', mimeType: 'application/pdf', buffer: drawingPdf() };
     await buyer.getByLabel('Drop drawings').setInputFiles(drawing);
     await describePart(buyer);
@@ -100,7 +94,7 @@ test('an empty server becomes an alliance that finishes an order @main', async (
     await buyer.getByLabel('Delivery address').fill('重庆市渝北区工业园 8 号');
     await buyer.getByLabel('Your order number').fill(REFERENCE);
     await buyer.getByRole('button', { name: 'Book for' }).click();
-    await expect(buyer.getByRole('heading', { level: 1 })).toHaveText(REFERENCE);
+    await expect(buyer.getByRole('heading', { level: 1 })).toHaveText(`${REFERENCE} · 法兰盘`);
     await expect(status).toHaveText('Confirmed');
     await button(buyer, 'Sent').click();
     await confirm(buyer, 'Sent');
@@ -109,7 +103,7 @@ test('an empty server becomes an alliance that finishes an order @main', async (
   });
 
   await test.step('the plant reads the job sheet, starts and finishes', async () => {
-    await planner.getByRole('link', { name: /^Work/ }).click();
+    await act(planner, 'Review a new job', 'Accept');
     await planner.getByRole('region', { name: '一号立加' }).getByRole('link', { name: REFERENCE }).click();
     await expect(planner.getByRole('article')).toContainText(/渝北机器人.*重庆市渝北区工业园 8 号/);
     await expect(planner.getByRole('img', { name: /法兰盘\.pdf, page 1/ })).toHaveAttribute('aria-busy', 'false');

@@ -179,14 +179,14 @@ test('refused demand is counted by class and reason', async ({ page }) => {
   await quote({ reference: 'PO-DIE', route: [step('wire-edm', 900)] });
   await quote({ reference: 'PO-PUNCH', route: [step('wire-edm', 900)] });
   await expect(quote({ budgetFen: 100n })).rejects.toThrow();
-  await openAs(page, cluster, OPERATOR, '/insights');
+  await openAs(page, cluster, OPERATOR, '/insights?tab=cost');
   await expect(page.getByRole('region', { name: 'Cost and lower bound' })).toBeVisible();
-  await page.getByRole('tab', { name: 'Refused demand' }).click();
+  await page.getByText('Refused demand and lost hours').click();
   await expect(page.getByText(/Counted since .*count once in 5 minutes/)).toBeVisible();
   await expect(rowOf(page, 'Wire EDM').getByRole('cell')).toHaveText(['Wire EDM', /No suitable machine/, '2', '10.7']);
   await expect(rowOf(page, 'Over budget')).toContainText('Mill');
-  await page.getByRole('tab', { name: 'Utilisation' }).click();
-  await expect(page.getByRole('tabpanel')).toContainText('OEE');
+  await page.getByText('Utilisation and OEE by plant').click();
+  await expect(page.getByRole('columnheader', { name: 'OEE' })).toBeVisible();
 });
 
 test('a person is invited, disabled, enabled, reset and removed', async ({ page }) => {
@@ -331,10 +331,14 @@ test('policy errors appear at the field, and a conflict keeps both edits', async
   const admin = cluster.client(AdminService);
   const before = (await admin.getPolicy({})).policy!;
   await openAs(page, cluster, OPERATOR, '/settings?tab=policy');
+  await page.getByText('Advanced settings').click();
   const [price, history] = [page.getByLabel('Price per km'), page.getByLabel('Keep closed bookings')];
   await expect(price).toHaveValue('3.5');
   await price.fill('-2');
+  await page.getByText('Advanced settings').click();
+  await expect(price).toBeHidden();
   await button(page, 'Save policy').click();
+  await expect(price).toBeFocused();
   await expect(price).toHaveAccessibleDescription(/Enter a number from 0 to 10000\./);
   await switchLanguage(page);
   await expect(page.getByLabel('里程单价')).toHaveAccessibleDescription(/请输入 0 至 10000/);
@@ -342,6 +346,7 @@ test('policy errors appear at the field, and a conflict keeps both edits', async
   await price.fill('４．２');
   // Under a minute, which only the server refuses.
   await history.fill('0.0001');
+  await page.getByText('Advanced settings').click();
   await button(page, 'Save policy').click();
   await expect(history).toHaveAttribute('aria-invalid', 'true');
   await history.fill('0');

@@ -154,6 +154,7 @@ test('a sending is backdated, late pieces rejoin their lot, and damages are awar
 test('the first steps propose terms, and a saved policy takes them back', async ({ page }) => {
   const terms = async () => (await cluster.client(AdminService).getPolicy({})).policy!.commercial?.terms;
   await openAs(page, cluster, OPERATOR, '/settings?tab=policy');
+  await page.getByText('Advanced settings').click();
   const download = page.waitForEvent('download');
   await button(page, 'Download').click();
   const saved = await (await download).path();
@@ -169,6 +170,7 @@ test('the first steps propose terms, and a saved policy takes them back', async 
   expect(await terms()).toMatchObject({ vatBp: 1300, feeBp: 250 });
 
   await page.goto(`${cluster.url}/settings?tab=policy`);
+  await page.getByText('Advanced settings').click();
   await button(page, 'Restore from a file').click();
   await page.getByLabel('Choose the policy file').setInputFiles(saved);
   await expect(page.getByRole('row', { name: 'VAT rate' })).toContainText('13 %0 %');

@@ -38,7 +38,7 @@ test('the two-plant shaft goes from quote to settlement', async ({ page: buyer, 
     (await cluster.client(FulfilmentService, undefined, node).getFulfilment({ bookingId: 'b000001' })).fulfilment!;
 
   await test.step('the buyer books', async () => {
-    await buyer.getByRole('link', { name: 'New order' }).click();
+    await buyer.getByRole('link', { name: 'New purchase' }).click();
     await buyer.getByLabel('Drop drawings').setInputFiles(drawing('A'));
     await describeShaft(buyer);
     await expect(buyer.getByRole('article', { name: 'Cheapest' })).toContainText('璧山五金, 北碚机械');

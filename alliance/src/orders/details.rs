@@ -1,4 +1,4 @@
-//! Order details: drawings, contact and delivery address. They never affect the plan.
+//! Order details: drawings, contact and delivery address.
 
 use crate::base::format::Format;
 use crate::base::refusal::{Reason, Refusal, text, within};

@@ -102,6 +102,7 @@ impl State {
         self.follow_agreements();
         self.record_promises(known);
         self.record_outages();
+        self.record_confirmed_prices(known);
         // 8. Log who changed which rows, now that none of them changes again.
         self.log_changes(entry);
         // 9. Store feed and webhook events for the bookings' final status.

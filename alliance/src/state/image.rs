@@ -152,6 +152,7 @@ impl State {
             unless_empty(self.agreements.image()).map(Extension::AgreementTables),
             unless_empty(self.feeds.image()).map(Extension::FeedTables),
             unless_empty(self.reports.image()).map(Extension::ReportTables),
+            unless_empty(self.indications.image()).map(Extension::IndicationTables),
         ];
         image
             .documents
@@ -166,6 +167,7 @@ impl State {
         let (mut supplies, mut reminders) = Default::default();
         let mut agreements = Default::default();
         let mut feeds = Default::default();
+        let mut indications = Default::default();
         let mut reports = Default::default();
         for extension in image.documents.iter().filter_map(|document| document.extension()) {
             match extension {
@@ -180,6 +182,7 @@ impl State {
                 Extension::AgreementTables(tables) => agreements = tables.clone(),
                 Extension::FeedTables(tables) => feeds = tables.clone(),
                 Extension::ReportTables(tables) => reports = tables.clone(),
+                Extension::IndicationTables(tables) => indications = tables.clone(),
                 _ => {}
             }
         }
@@ -209,6 +212,7 @@ impl State {
             fulfilment: fulfilment::Tables::load(&mut image.fulfilment),
             dossiers: fulfilment::Dossiers::load(&mut dossiers),
             overtime: crate::overtime::Tables::load(&mut overtime),
+            indications: learning::indication::Tables::load(&mut indications),
             risks: learning::risks::Tables::load(&mut risks),
             supplies: crate::supplies::Tables::load(&mut supplies),
             reminders: fulfilment::reminders::Tables::load(&mut reminders),

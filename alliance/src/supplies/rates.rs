@@ -1,5 +1,6 @@
 //! Finding an order's rates in a plant's list.
 
+use super::choice::Supplies;
 use super::types::{PriceList, PricedSupplies, SupplyRate};
 use crate::base::id::PlantId;
 use crate::base::refusal::{Reason, Refusal};
@@ -11,7 +12,8 @@ use millpool_messages::msg;
 use std::collections::BTreeSet;
 
 impl State {
-    /// The first rate that `find` accepts: among those that the order has booked at a plant before, and then in today's list.
+    /// The first rate that `find` accepts: among those that the order has booked at a plant before, then in
+    /// the plant's answer, and then in today's list.
     fn rate<'a>(
         &'a self,
         order: &Order,
@@ -22,8 +24,41 @@ impl State {
         agreed
             .filter(|it| it.plant == *plant)
             .map(|it| &it.rates)
+            .chain(self.answered_rates(order, plant))
             .chain(self.price_list(plant))
             .find_map(find)
+    }
+
+    /// The rates in the answer that an order books, unless its blank has changed.
+    fn answered_rates(&self, order: &Order, plant: &PlantId) -> Option<&PriceList> {
+        let answer = order.options.as_ref()?.answer.as_ref().filter(|answer| answer.plant == *plant)?;
+        let terms = self.offer_terms(&answer.enquiry, plant)?;
+
+        (terms.mass_g == order.mass_g).then_some(&terms.rates)
+    }
+
+    /// The rates that price a whole order at one plant.
+    pub(crate) fn rates_of_route(&self, order: &Order, plant: &PlantId) -> PriceList {
+        let mut all = PriceList::default();
+        for k in 0..order.route.len() {
+            let mut used = self.used_rates(order, k, plant);
+            used.outside_steps.retain(|rate| !all.outside_steps.contains(rate));
+
+            all.materials.extend(used.materials);
+            all.outside_steps.extend(used.outside_steps);
+            all.delivery = used.delivery;
+        }
+        all
+    }
+
+    /// The material and delivery that an order wants, and a plant has no price for.
+    #[doc(hidden)]
+    pub fn unlisted_supplies(&self, order: &Order, plant: &PlantId) -> Supplies {
+        Supplies {
+            material: order.supplies().material && self.material_rate(order, plant).is_none(),
+            outside_steps: false,
+            delivery: order.supplies().delivery && self.delivery_rate(order, plant).is_none(),
+        }
     }
 
     /// The rate of the same name; else the highest of the order's grade, or of its nearest group.

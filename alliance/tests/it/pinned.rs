@@ -308,6 +308,14 @@ fn the_constants_of_format_18_never_change() {
 }
 
 #[test]
+fn the_limits_of_enquiries_in_format_19_never_change() {
+    defined! {
+        "parts/rules/enquiries.rs" { QUOTA_FACTOR = 4, TOGETHER_S = 120 }
+        "parts/rules/fixed_offers.rs" { CORRECTION_S = 3600, VALID_DAYS_MAX = 14 }
+    }
+}
+
+#[test]
 fn the_limits_of_own_work_in_format_19_never_change() {
     defined! {
         "own/delays.rs" { DELAYS_MAX = 20 }
@@ -316,6 +324,34 @@ fn the_limits_of_own_work_in_format_19_never_change() {
         "own/rules/machines.rs" { EXTRA_PERIODS_MAX = 400 }
         "own/rules/statement.rs" { OVERRUN_PERCENT = 25 }
         "own/rules/tools.rs" { TOOLS_MAX = 5000, WITH_SHIFTS_MAX = 200, UNITS_MAX = 1000 }
+    }
+}
+
+#[test]
+fn the_price_indications_of_format_19_never_change() {
+    defined! {
+        "learning/indication.rs" { ALLIANCE = 0 }
+        "learning/indication/calibration.rs" {
+            BATCH_MIN = PriceBatch { prices: 20, members: 4, buyers: 4 },
+            FACTORS_PERMILLE = [200, 250, 320, 400, 500, 630, 800, 1000, 1250, 1600, 2000, 2500, 3200, 4000, 5000],
+        }
+        "learning/indication/formula.rs" {
+            HANDLING_MS = 30_000, CUTTING_MS_PER_CM2 = 24_000, RATE_FEN_PER_HOUR = 12_000, LOT_FEN = 2000,
+            LOT_FEN_PER_CM2 = 550, EDGE_MAX_MM = 1000, SOLID_MIN_PERCENT = 65,
+            MATERIALS = [
+                Material { id: "aluminium", time_percent: 100, mg_per_cm3: 2700, fen_per_kg: 3000 },
+                Material { id: "plastic", time_percent: 80, mg_per_cm3: 1300, fen_per_kg: 4000 },
+                Material { id: "copper", time_percent: 120, mg_per_cm3: 8700, fen_per_kg: 7000 },
+                Material { id: "cast-iron", time_percent: 160, mg_per_cm3: 7200, fen_per_kg: 800 },
+                Material { id: "steel", time_percent: 200, mg_per_cm3: 7850, fen_per_kg: 600 },
+                Material { id: "stainless-steel", time_percent: 300, mg_per_cm3: 7930, fen_per_kg: 2200 },
+                Material { id: "titanium", time_percent: 500, mg_per_cm3: 4500, fen_per_kg: 25_000 },
+            ],
+        }
+        "learning/indication/record.rs" {
+            PARTS_MAX = 5000, CUTTING_CLASSES = ["lathe", "mill", "five-axis", "turn-mill"],
+        }
+        "learning/indication/short_times.rs" { SHORT_FACTOR = 5, BACKED_FACTOR = 2 }
     }
 }
 

@@ -29,6 +29,7 @@ mod orders;
 mod own_work;
 mod process;
 mod proofs;
+mod purchases;
 mod quotations;
 mod recovery;
 mod remote;

@@ -123,7 +123,7 @@ fn edited(parts: usize, edit: impl FnOnce(&mut v1::Order)) -> v1::Basket {
     basket
 }
 
-fn refusal<T: std::fmt::Debug>(result: Result<T, Status>) -> String {
+pub(crate) fn refusal<T: std::fmt::Debug>(result: Result<T, Status>) -> String {
     let Said { reason, field, .. } = said(&result.unwrap_err());
     format!("{reason} {field}").trim().to_owned()
 }

@@ -9,6 +9,7 @@ import { choose, describePart, describeShaft } from '../support/buyer';
 import { type Cluster, midMonthClock } from '../support/cluster';
 import { photo } from '../support/files';
 import { addShop, BUYER, CONTACT, drawing, insist, region, seedRules, trackedOrder } from '../support/jobs';
+import { startPurchase } from '../support/purchase';
 import { audit, expect, test, visit } from '../support/screens';
 import { book, id, openAs, step, tokenOf, upload } from '../support/seed';
 import { button, confirm } from '../support/shop';
@@ -74,12 +75,12 @@ test('a review, a counter and a quote under the rules', async ({ page, start }) 
   await button(line(page, 'Answer a counter'), 'Approve').click();
   await audit(page, 'counter-approval', 'buyer /todo', dialog.getByRole('row', { name: 'per piece 6 min 8 min' }));
 
-  await visit(page, '/quote');
+  await visit(page, '/purchases/new');
   await page.getByLabel('Drop drawings').setInputFiles(drawing('A'));
   await describeShaft(page);
   await expect(page.getByRole('article', { name: 'Cheapest' })).toContainText(', 北碚机械');
-  await audit(page, 'shaft-quote', 'buyer /quote', 'Not included: material');
-  await button(page, 'Start over').click();
+  await audit(page, 'shaft-quote', 'buyer /purchases/:id', 'Not included: material');
+  await startPurchase(page);
   await describePart(page);
   await choose(page);
   await page.getByLabel('Phone or email').fill(CONTACT.contactPhone);
@@ -89,7 +90,7 @@ test('a review, a counter and a quote under the rules', async ({ page, start }) 
   await audit(
     page,
     'checkout-doubts',
-    'buyer /quote',
+    'buyer /purchases/:id',
     dialog.getByRole('alert').filter({ hasText: /No drawing is attached.*b000001/ }),
   );
 });

@@ -251,6 +251,23 @@ impl State {
         self.feed_alert(alert);
     }
 
+    /// The same for news that people have had. Only the feed gets it, unless a program reads one of the channels.
+    pub(crate) fn alert_programs(
+        &mut self,
+        account: &Account,
+        summary: &Message,
+        fill: impl FnOnce(&mut Alert),
+    ) {
+        let mut channels = self.companies().get(account).into_iter().flat_map(|company| &company.channels);
+        if channels.any(|channel| channel.kind == ChannelKind::Signed && !channel.is_feishu()) {
+            return self.alert(account, summary, fill);
+        }
+
+        let mut alert = self.blank_alert(account, summary);
+        fill(&mut alert);
+        self.feed_alert(alert);
+    }
+
     fn blank_alert(&self, account: &Account, summary: &Message) -> Alert {
         Alert {
             account: account.clone(),

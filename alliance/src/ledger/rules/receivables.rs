@@ -87,12 +87,17 @@ impl State {
             self.post(item, member.clone(), vec![(buyer.clone(), fen)]);
             set_offs.extend([buyer, member].map(|account| SetOff { account, fen }));
         }
-        let days = match self.billing_profile(&Account::Bank).payment_days {
+        let due_day = self.billing_day(self.now) + self.payment_days();
+        self.ledger.accounting.closings.put(month, Closing { month, due_day, set_offs });
+    }
+
+    /// Days from a month's close until its statements are due.
+    #[doc(hidden)]
+    pub fn payment_days(&self) -> i64 {
+        match self.billing_profile(&Account::Bank).payment_days {
             0 => PAYMENT_DAYS,
             days => days.into(),
-        };
-        let due_day = self.billing_day(self.now) + days;
-        self.ledger.accounting.closings.put(month, Closing { month, due_day, set_offs });
+        }
     }
 
     /// An account's balance by closed month, oldest first.

@@ -30,7 +30,7 @@ macro_rules! tagged {
 encode! {
     struct State { now, bookings_given, plan_revision, policy, optimisation }
     with |sink,
-        holidays, vat, slots, overtime, risks, supplies, reminders, agreements, reports,
+        holidays, vat, slots, overtime, risks, supplies, reminders, agreements, reports, indications,
         format, format_since, restorations, sessions_given, catalogue, capacity, orders, schedule, shopfloor, ledger, people,
         access, fulfilment, dossiers, parts, learning, documents, notifications, idempotency, own, feeds,
     | {
@@ -42,6 +42,7 @@ encode! {
         let fulfilment::reminders::Stored { drafts, unread } = reminders.stored();
         let crate::overtime::Stored { offers: overtime_offers, supplies, purchases } = overtime.stored();
         let learning::risks::Stored { pool: pool_risks, outages } = risks.stored();
+        let learning::indication::Stored { parts: indicated_parts, factor: price_factor } = indications.stored();
         let orders::tables::Stored { bookings } = orders.stored();
         let orders::agreement::Stored { agreements, fixed, offered } = agreements.stored();
         let shopfloor::reports::Stored { counts, pending_counts, refused_reports, aftermath, step_times } = reports.stored();
@@ -73,7 +74,7 @@ encode! {
             210: price_lists, 211: lot_supplies, 212: drafts, 213: unread, 220: agreements,
             221: fixed, 222: offered,
             230: counts, 231: pending_counts, 232: refused_reports, 233: aftermath, 234: step_times,
-            280: feeds, 281: feed_items,
+            280: feeds, 281: feed_items, 310: indicated_parts, 311: price_factor,
             // A ledger begins with a record.
             70: ledger => [&ledger.head()],
             80: join_tickets, 81: notifications, 82: cursors, 83: warnings, 90: documents,

@@ -329,7 +329,7 @@ encode! { struct Holidays { buyer, days, revision } }
 
 // Documents and messages.
 
-encode! { enum DocumentKind { ImportMapping = 0, OrderList = 1, Extension = 18, Quotation = 2 } }
+encode! { enum DocumentKind { ImportMapping = 0, OrderList = 1, Extension = 18, Quotation = 2, Purchase = 3 } }
 encode! { struct DocumentKey { kind, owner, name, part } }
 encode! { struct Document { key, content } skip { extension } }
 

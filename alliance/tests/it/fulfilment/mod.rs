@@ -6,6 +6,7 @@ mod counts;
 mod enquiries;
 pub mod fair;
 mod feeds;
+mod indication;
 mod learning;
 mod library;
 mod membership;

@@ -143,6 +143,9 @@ pub(crate) struct BookArgs {
     /// Delivery address
     #[arg(long, value_name = "ADDRESS")]
     deliver_to: Option<String>,
+    /// Your purchase order number, for all lines.
+    #[arg(long, value_name = "TEXT")]
+    reference: Option<String>,
 }
 
 pub(crate) async fn run(command: &QuotationsCommand, context: &mut Context<'_>) -> Result<(), Failure> {
@@ -229,6 +232,7 @@ async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Failure>
         contact_name: args.contact.clone().unwrap_or_default(),
         contact_phone: args.phone.clone().unwrap_or_default(),
         delivery_address: args.deliver_to.clone().unwrap_or_default(),
+        reference: args.reference.clone().unwrap_or_default(),
     };
     let mut booked = if request.offers.is_empty() {
         let found =

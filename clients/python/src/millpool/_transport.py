@@ -39,6 +39,7 @@ class Effect(Enum):
 
 WRITES_WITHOUT_ID = {
     **dict.fromkeys(["ApplyOwnDraft", "BookOrderList", "CancelOrderList", "BookQuotation", "DeleteQuotation"], Effect.IDEMPOTENT),
+    **dict.fromkeys(["AskPlants", "DeletePurchase"], Effect.IDEMPOTENT),
     **dict.fromkeys(["AddNode", "RemoveNode", "TransferLeader", "TakeSnapshot"], Effect.NOT_REPEATABLE),
 }
 

@@ -4,7 +4,7 @@ mod learned;
 pub(crate) mod wording;
 
 #[doc(hidden)]
-pub use learned::{learned_notes, with_learned_note};
+pub use learned::{learned_notes, of_review, with_learned_note};
 
 use millpool_alliance::lots::Whole;
 use millpool_alliance::{Objective, Order, Refusal, Terms};

@@ -89,13 +89,16 @@ impl<'a> View<'a> {
         ends.filter(|until| *until > self.state.now()).max().unwrap_or(self.enquiry.valid_until())
     }
 
+    /// A purchase's number can change between two enquiries, but its id cannot.
     fn group_id(&self) -> String {
         let Enquiry { id, buyer, order, .. } = self.enquiry;
-        if order.reference.is_empty() {
-            id.clone()
-        } else {
-            format!("g{:016x}", checksum(&(buyer, &order.reference)))
-        }
+        let line = order.details.as_ref().map_or("", |details| &details.line);
+        let name = match line.split_once('/') {
+            Some((purchase, _)) if millpool_proto::own_line(line).is_empty() => purchase.to_owned(),
+            _ => order.reference.clone(),
+        };
+
+        if name.is_empty() { id.clone() } else { format!("g{:016x}", checksum(&(buyer, &name))) }
     }
 
     fn awaits_plant(&self) -> bool {

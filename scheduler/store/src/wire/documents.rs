@@ -10,10 +10,11 @@ use millpool_messages::msg;
 use millpool_proto::state::v1::document::Extension as Carried;
 use millpool_proto::state::v1::{self as pb, document::Kind};
 
-const KINDS: [(DocumentKind, Kind); 3] = [
+const KINDS: [(DocumentKind, Kind); 4] = [
     (DocumentKind::ImportMapping, Kind::ImportMapping),
     (DocumentKind::OrderList, Kind::OrderList),
     (DocumentKind::Quotation, Kind::Quotation),
+    (DocumentKind::Purchase, Kind::Purchase),
 ];
 
 map!(Document => pb::Document, |own| write(own), |wire| read(wire));
@@ -24,7 +25,7 @@ oneof! {
         PutHolidays, HolidayTables, PutVatProfile, VatTables, ExtendSlot, SlotTables,
         LendOvertime, ClaimOvertime, OvertimeTables, RiskTables,
         PutPrices, SupplyTables, SavePlant, MarkRead, ReminderTables, AgreementTables,
-        CountedReport, ReportTables, Priced, FeedTables,
+        CountedReport, ReportTables, Priced, FeedTables, IndicationTables,
     }
 }
 

@@ -22,6 +22,7 @@ mod documents;
 mod dossier;
 mod feed;
 mod fulfilment;
+mod indications;
 mod join;
 mod learning;
 pub mod ledger;

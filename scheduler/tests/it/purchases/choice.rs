@@ -49,7 +49,9 @@ async fn a_row_takes_the_second_answer_if_the_cheapest_plant_is_full() {
 #[tokio::test(start_paused = true)]
 async fn a_finished_part_includes_the_outside_step_that_its_plant_adds() {
     let shop = Shop::start(1).await;
-    let id = shop.create(vec![untimed(1)]).await.id;
+    let mut suggested = untimed(1);
+    suggested.order.as_mut().unwrap().route = vec![operation("a", 0)];
+    let id = shop.create(vec![suggested]).await.id;
     let mut request = answer(&shop.ask(&id, &[]).await.rows[0], 10, "p-1", 5000);
 
     request.route[0].outside_step = "发黑".into();

@@ -20,7 +20,8 @@ async fn rows_without_times_are_asked_once_priced_by_answers_and_booked_under_on
     let id = shop.create(vec![untimed(1), untimed(2), timed(3)]).await.id;
     assert_eq!(shop.stages(&id).await, [NeedsTimes, NeedsTimes, Timed]);
 
-    shop.ask(&id, &[]).await;
+    let first = shop.ask(&id, &["p-1"]).await;
+    shop.save(&v1::Purchase { number: "CG-6".into(), ..first }).await.unwrap();
     let rows = shop.ask(&id, &[]).await.rows;
     let open = shop.open_enquiries().await;
     let asked: Vec<_> = open.iter().flat_map(|it| &it.plants).map(|it| &it.plant_id).collect();

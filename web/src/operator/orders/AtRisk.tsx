@@ -49,7 +49,7 @@ export function AtRisk(): ReactNode {
   });
   const title = t('At risk', '交期有风险');
   return (
-    <Section title={title} hint={t('The earliest promise comes first.', '按承诺完工时间由近到远排列。')}>
+    <Section title={title} hint={t('The earliest promise comes first.', '按承诺交期由近到远排列。')}>
       <Loaded query={query}>
         {(bookings) => (
           <DataTable<Booking>

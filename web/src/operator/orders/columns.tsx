@@ -18,7 +18,7 @@ export function useColumns(): Record<'booking' | 'buyer' | 'promise', TableColum
     },
     buyer: { title: t('Buyer', '需求方'), responsive: ['md'], render: (_, { buyer }) => buyerName(buyer) },
     promise: {
-      title: t('Promised by', '承诺完工时间'),
+      title: t('Promised by', '承诺交期'),
       sorter: (a, b) => Number((a.promise?.byS ?? 0n) - (b.promise?.byS ?? 0n)),
       render: (_, { promise }) => format.dateTime(promise?.byS ?? 0),
     },

@@ -11,6 +11,6 @@ export function symptomsOf(booking: Booking, now: number, t: Translate): string[
     booking.lateS > 0n && lateText(booking.lateS, t),
     completes === 0 && t('An operation has no machine time', '有工序尚未排入设备'),
     unstarted && t(`Operation ${operation} was not reported as started`, `工序 ${operation} 到期未报开工`),
-    promised < now && t('The promised date has passed', '已超过承诺完工时间'),
+    promised < now && t('The promised date has passed', '已超过承诺交期'),
   ].filter((symptom) => typeof symptom === 'string');
 }

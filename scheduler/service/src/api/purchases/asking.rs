@@ -139,11 +139,11 @@ fn can_cut(order: &v1::Order, plant: &v1::EligiblePlant) -> bool {
         || (!is_block && has(MachineClass::Lathe))
 }
 
-/// A buyer that leaves both the material and the route to the plant also gets its outside steps within the price.
+/// A buyer that leaves the material to the plant also gets the outside steps that the plant adds within the price.
 fn as_finished_part(mut order: v1::Order) -> v1::Order {
+    let has_own_steps = row_enquiries::has_outside_steps(&order);
     if let Some(supplies) = &mut order.supplies {
-        supplies.outside_steps |=
-            supplies.material && order.route.is_empty() && order.outside_step_before.is_empty();
+        supplies.outside_steps |= supplies.material && !has_own_steps;
     }
     order
 }

@@ -34,8 +34,7 @@ impl Work {
         let details = order.details.clone().unwrap_or_default();
         let options = order.options.clone().unwrap_or_default();
         let mut supplies = order.supplies.unwrap_or_default();
-        supplies.outside_steps &= !order.outside_step_before.is_empty()
-            || order.route.iter().any(|step| !step.outside_step.is_empty());
+        supplies.outside_steps &= has_outside_steps(order);
 
         Work {
             material: order.material.clone(),
@@ -50,6 +49,10 @@ impl Work {
             material_plant_id: options.material_plant_id,
         }
     }
+}
+
+pub(in crate::api) fn has_outside_steps(order: &v1::Order) -> bool {
+    !order.outside_step_before.is_empty() || order.route.iter().any(|step| !step.outside_step.is_empty())
 }
 
 /// A row's quantities, with the chosen one.
