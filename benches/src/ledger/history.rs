@@ -65,7 +65,9 @@ fn booking_id(number: i64) -> BookingId {
 }
 
 fn step(number: i64, action: Action, subject: u32, amount_fen: i64) -> Command {
-    let act = Act { amount_fen, text: "as agreed".into(), ..Act::new(booking_id(number), action, subject) };
+    // The operator takes every step, and a remark on each would exceed its quota of messages.
+    let text = if action == Action::Counter { "fixture" } else { "" };
+    let act = Act { amount_fen, text: text.into(), ..Act::new(booking_id(number), action, subject) };
     Command::Fulfil(Fulfil::Act(act, Default::default()).into())
 }
 
