@@ -7,7 +7,8 @@ import { lateText } from '../orders/late';
 import { useBookingsAtRisk } from '../orders/live';
 
 function aboutOne({ id, order, lateS }: Booking, t: Translate): string {
-  const name = order?.reference || id;
+  const part = order?.details?.part;
+  const name = (order?.reference || id) + (part ? t(` (${part})`, `（${part}）`) : '');
   if (lateS === 0n) return t(`The promised date of ${name} is at risk.`, `订单 ${name} 交期有风险。`);
 
   const late = lateText(lateS, t);

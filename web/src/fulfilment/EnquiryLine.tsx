@@ -7,7 +7,7 @@ import { type Translate, useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { joined } from '../lib/text';
 import { LinkButton } from '../ui/LinkButton';
-import { byEnquiry, groupedBy } from './enquiryGroups';
+import { answerCount, byEnquiry, byPart } from './enquiryGroups';
 
 const PARTS_SHOWN = 3;
 
@@ -17,7 +17,7 @@ function headingOf(group: EnquiryTodo[], isPlant: boolean, t: Translate): string
     return isWaiting ? t('The buyer has your answer', '已报价，等待需求方决定') : t('Answer an enquiry', '回复询价');
   if (isWaiting) return t('Plants are working out the prices', '等待工厂回复询价');
 
-  const answers = Math.max(...group.map((todo) => todo.answers));
+  const answers = answerCount(group);
   return answers
     ? t(`Choose an answer (${answers})`, `已收到 ${answers} 份报价，请选择`)
     : t('A part got no answer; ask other plants', '有零件未获报价，请改询其他工厂');
@@ -40,7 +40,7 @@ function EnquiryLine({ group }: { group: EnquiryTodo[] }): ReactNode {
   const heading = headingOf(group, usePerson().role === Role.MEMBER, t);
   const title = joined(first.buyerName, first.title);
   const due = useFormat().dateTime(first.dueS);
-  const parts = groupedBy(group, ({ part, material }) => joined(part, material));
+  const parts = byPart(group);
 
   return (
     <li aria-label={`${heading}: ${title}`}>

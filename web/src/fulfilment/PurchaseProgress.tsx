@@ -1,18 +1,15 @@
-import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
-import { listAll } from '../api/client';
 import { type Booking, BookingStatus } from '../gen/millpool/v1/booking_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { joined } from '../lib/text';
-import { bookingService } from '../orders/api';
 import { isOpen, OrderStatus } from '../orders/status';
 import { promiseName, promisesArrival } from '../orders/supplies';
 import { partName } from '../parts/name';
+import { usePurchaseBookings } from '../purchase/bookings';
 import { Loaded } from '../ui/Loaded';
 import { Section } from '../ui/Section';
-import { POLL_MS } from './api';
 import { useLines } from './delivery/api';
 import { Delivery } from './delivery/Delivery';
 import { deliveriesOf, noteNumber } from './delivery/lines';
@@ -37,22 +34,10 @@ function BookedLine({ booking }: { booking: Booking }): ReactNode {
   );
 }
 
-function bookingsOf(reference: string): Promise<Booking[]> {
-  return listAll(
-    (page) => bookingService.listBookings({ page, reference, ownOnly: true }),
-    (response) => response.bookings,
-  );
-}
-
 /** The booked lines of a purchase, and its deliveries. It shows nothing until a line is booked. */
 export function PurchaseProgress({ reference }: { reference: string }): ReactNode {
   const t = useT();
-  const query = useQuery({
-    queryKey: ['purchase-progress', reference],
-    queryFn: () => bookingsOf(reference),
-    refetchInterval: POLL_MS,
-    enabled: reference.trim() !== '',
-  });
+  const query = usePurchaseBookings(reference);
   const lines = useLines(query.data?.find(({ stage }) => stage)?.id ?? '').data ?? [];
   if (!query.data?.length && !query.error) return null;
 

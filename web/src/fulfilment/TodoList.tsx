@@ -15,6 +15,7 @@ import { DeliveryTodo } from './delivery/DeliveryTodo';
 import { awaitsReceipt } from './delivery/lines';
 import { ReceiveButton } from './delivery/ReceiveButton';
 import { rowsOf } from './delivery/todoGroups';
+import { UnmadeNote } from './delivery/UnmadeNote';
 import { DisagreementNote } from './DisagreementNote';
 import { EnquiryLines } from './EnquiryLine';
 import { notePath, useLotPath } from './paths';
@@ -96,6 +97,7 @@ function Line({ todo, now, hasTitle, isRepeat }: LineProps): ReactNode {
         )}
         {isRepeat && isDisagreement(todo) && <DisagreementNote disagreement={todo.job?.disagreement} />}
         {isWork(todo) && <WorkFacts todo={todo} />}
+        <UnmadeNote todo={todo} />
         {todo.dispute && <div>{todo.dispute.name + t(': ', '：') + todo.dispute.reason}</div>}
         {todo.dueS > 0 && !isDisagreement(todo) && (
           <div className={todo.dueS < now ? 'overdue' : 'muted'}>{deadlineOf(todo, format.dateTime(todo.dueS), t)}</div>

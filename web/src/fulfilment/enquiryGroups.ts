@@ -13,6 +13,15 @@ export function byEnquiry(todos: EnquiryTodo[]): EnquiryTodo[][] {
   return groupedBy(todos, ({ groupId, enquiryId }) => groupId || enquiryId);
 }
 
+export function byPart(todos: EnquiryTodo[]): EnquiryTodo[][] {
+  return groupedBy(todos, ({ part, material }) => JSON.stringify([part, material]));
+}
+
+/** An answer for several quantities of a part counts once. */
+export function answerCount(todos: EnquiryTodo[]): number {
+  return byPart(todos).reduce((sum, records) => sum + Math.max(...records.map(({ answers }) => answers)), 0);
+}
+
 /** An enquiry waits only if all of its records do. */
 export function enquiriesOfTurn(todos: EnquiryTodo[], isWaiting: boolean): EnquiryTodo[] {
   return byEnquiry(todos)

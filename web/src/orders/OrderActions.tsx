@@ -19,7 +19,7 @@ import { Loaded } from '../ui/Loaded';
 import { ProblemAlert } from '../ui/ProblemAlert';
 import { bookingService } from './api';
 import { DeliveryDialog } from './DeliveryDialog';
-import { reorderOf } from './form/draft';
+import { reorderOf, untimed } from './form/draft';
 import { usePermissions } from './permissions';
 import { hasBegun, isOpen } from './status';
 
@@ -142,7 +142,12 @@ export function OrderActions({ booking, fulfilment }: Props): ReactNode {
 
   function reorder(): void {
     const makers = booking.delivery && [...new Set(booking.assignments.map(({ plantId }) => plantId))].slice(0, 16);
-    start({ rows: [{ draft: reorderOf(booking.order!, makers), timesSource: TimesSource.EARLIER_ORDER }] });
+    const draft = reorderOf(booking.order!, makers);
+    const wasFixed = fulfilment?.jobs.some(({ fenPerPiece }) => fenPerPiece > 0n);
+    const row = wasFixed
+      ? { draft: untimed(draft), suggestsRoute: true }
+      : { draft, timesSource: TimesSource.EARLIER_ORDER };
+    start({ rows: [row] });
   }
 
   return (

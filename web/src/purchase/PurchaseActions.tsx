@@ -1,27 +1,12 @@
 import { Button } from 'antd';
 import { lazy, type ReactNode } from 'react';
-import { newRequestId } from '../api/useWrite';
-import type { PurchaseRow } from '../gen/millpool/v1/purchase_pb';
-import { TimesSource } from '../gen/millpool/v1/quotation_pb';
 import { useT } from '../i18n';
-import { emptyDraft, reorderOf } from '../orders/form/draft';
 import { useOpenDialog } from '../ui/DialogHost';
 import { useEditor } from './context';
-import type { Row, RowSeed } from './model/row';
-import { bookedAnswerOf } from './model/stored';
+import { copyOf } from './model/repeat';
 import { useStartPurchase } from './start';
 
 const DeleteDialog = lazy(() => import('./DeleteDialog'));
-
-/** The same part with new dates. A booked one has the times of its order. */
-function copyOf(row: Row, stored: PurchaseRow | undefined): RowSeed {
-  const answer = bookedAnswerOf(stored);
-  const timesSource = stored?.booking ? TimesSource.EARLIER_ORDER : row.timesSource;
-  if (answer?.order) return { draft: reorderOf(answer.order, [answer.plantId]), timesSource };
-
-  const draft = { ...row.draft, due: emptyDraft().due, release: '', deadline: '', exact: {} };
-  return { ...row, key: newRequestId(), draft, timesSource, option: '', plantId: '' };
-}
 
 export function PurchaseActions(): ReactNode {
   const t = useT();

@@ -40,7 +40,12 @@ interface Entry {
 
 function Stage({ stages }: { stages: RowStage[] }): ReactNode {
   const t = useT();
-  if (stages.includes(RowStage.ANSWERED)) return <Pill tone="warning">{t('Answered', '工厂已报价')}</Pill>;
+  const answered = stages.filter((stage) => stage === RowStage.ANSWERED).length;
+  const open = stages.filter((stage) => stage !== RowStage.BOOKED).length;
+
+  if (answered > 0 && answered < open)
+    return <Pill tone="warning">{t(`${answered} of ${open} answered`, `已报价 ${answered}/${open} 项`)}</Pill>;
+  if (answered > 0) return <Pill tone="warning">{t('Answered', '工厂已报价')}</Pill>;
   if (stages.includes(RowStage.ASKED)) return <Pill tone="info">{t('Waiting for plants', '等待工厂报价')}</Pill>;
   return <Booked count={stages.filter((stage) => stage === RowStage.BOOKED).length} of={stages.length} />;
 }

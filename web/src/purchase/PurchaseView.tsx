@@ -12,6 +12,7 @@ import { Loaded, Loading } from '../ui/Loaded';
 import { Page } from '../ui/Page';
 import { ProblemAlert } from '../ui/ProblemAlert';
 import { AddParts } from './AddParts';
+import { useCancelledRows } from './bookings';
 import { useEditor, usePrices } from './context';
 import { isSaved } from './model/autosave';
 import { PurchaseActions } from './PurchaseActions';
@@ -39,6 +40,7 @@ function Parts(): ReactNode {
   const editor = useEditor();
   const { purchase, problem } = editor.get();
   const prices = usePrices(purchase);
+  const cancelled = useCancelledRows(purchase);
   const intake = useIntake();
   const booked = editor.rows.filter((row) => editor.storedRow(row)?.booking).length;
   const isComplete = booked > 0 && booked === editor.rows.length;
@@ -59,11 +61,17 @@ function Parts(): ReactNode {
         <div className="stack">
           {!isComplete && <AddParts intake={intake} />}
           {editor.rows.map((row, index) => (
-            <PartRow key={row.key} row={row} position={index + 1} prices={prices.data} />
+            <PartRow
+              key={row.key}
+              row={row}
+              position={index + 1}
+              prices={prices.data}
+              isCancelled={cancelled.includes(row.id)}
+            />
           ))}
           {isComplete && <AddParts intake={intake} />}
         </div>
-        <Summary prices={prices} />
+        <Summary prices={prices} cancelledRows={cancelled} />
       </div>
     </div>
   );

@@ -135,6 +135,7 @@ function Total({ prices }: Props): ReactNode {
         onClick={() => quote('book')}
       >
         {t('Review and book', '核对并下单')}
+        <span aria-hidden className="purchase-next-total" data-total={format.money(totals.totalFen)} />
       </Button>
       <Button disabled={disabled} onClick={() => quote('print')}>
         {t('Create quotation', '生成报价单')}
@@ -144,7 +145,7 @@ function Total({ prices }: Props): ReactNode {
 }
 
 /** Where the purchase stands, and its next step. */
-export function Summary({ prices }: Props): ReactNode {
+export function Summary({ prices, cancelledRows }: Props & { cancelledRows: number[] }): ReactNode {
   const t = useT();
   const format = useFormat();
   const editor = useEditor();
@@ -152,7 +153,8 @@ export function Summary({ prices }: Props): ReactNode {
 
   const title = t('Total', '合计');
   const waiting = rows.filter(({ stage }) => stage === RowStage.ASKED).length;
-  const bookedFen = rows.reduce((fen, { booking }) => fen + (booking?.totalFen ?? 0n), 0n);
+  const standing = rows.filter(({ id }) => !cancelledRows.includes(id));
+  const bookedFen = standing.reduce((fen, { booking }) => fen + (booking?.totalFen ?? 0n), 0n);
   const quotations = quotationNumbers.map((number) => (
     <div key={number} className="purchase-quotation">
       <Link to={`/purchases/${number}`}>{number}</Link>

@@ -11,7 +11,8 @@ export function PriceChange({ lines }: { lines: RepricedLine[] }): ReactNode {
   const priced = lines.filter(({ current, quoted }) => current?.price && quoted?.price);
   if (priced.length === 0) return null;
   const fen = sum(priced, ({ current, quoted }) => current!.price!.totalFen - quoted!.price!.totalFen);
-  if (fen === 0n) return <Pill>{t('Price as quoted', '价格未变')}</Pill>;
+  const hasLostPrice = lines.some(({ current, quoted }) => current?.refusal && quoted?.price);
+  if (fen === 0n) return !hasLostPrice && <Pill>{t('Price as quoted', '价格未变')}</Pill>;
   const amount = format.money(fen < 0 ? -fen : fen);
   return fen > 0 ? (
     <Pill tone="warning">{t(`${amount} more than quoted`, `比报价单高 ${amount}`)}</Pill>

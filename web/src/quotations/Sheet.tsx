@@ -21,7 +21,8 @@ const day = (seconds: bigint): string => dayOf(Number(seconds)) || '–';
 function Basis({ line: { order, timesSource, confirmedUntilS } }: { line: PricedLine }): ReactNode {
   const t = useT();
   const words = useLineWords();
-  const until = day(confirmedUntilS);
+  const format = useFormat();
+  const until = `${day(confirmedUntilS)} ${format.time(confirmedUntilS)}`;
   const open =
     timesSource === TimesSource.PLANT
       ? t('Charged by time; the price is not held', '按工时结算，价格未锁定')

@@ -9,6 +9,7 @@ import { notePath, useLotPath } from '../paths';
 import { OtherEnd } from '../Summary';
 import { answersTo, deadlineOf, headingOf } from '../todos';
 import { ReceiveButton } from './ReceiveButton';
+import { UnmadeNote } from './UnmadeNote';
 
 function Part({ todo: { part, bookingId, transfer, lot } }: { todo: Todo }): ReactNode {
   const t = useT();
@@ -46,6 +47,7 @@ export function DeliveryTodo({ todos, now }: { todos: [Todo, ...Todo[]]; now: nu
           <Part key={`${todo.bookingId} ${todo.subjectId}`} todo={todo} />
         ))}
         {transfer && <OtherEnd transfer={transfer} kind={kind} />}
+        <UnmadeNote todo={first} />
         {dueS > 0 && (
           <div className={dueS < now ? 'overdue' : 'muted'}>{deadlineOf(first, format.dateTime(dueS), t)}</div>
         )}

@@ -9,7 +9,7 @@ import { CarrierFields } from '../ActFields';
 import { Place } from '../Place';
 import { useSteps } from './api';
 import { CountField } from './CountField';
-import { type Line, lineName, noteNumber, sharesFee } from './lines';
+import { type Line, lineName, noteNumber, unmadeText, unmadeWith } from './lines';
 import { LoadedDelivery } from './LoadedDelivery';
 import { countOf, sendings, type SendValues } from './requests';
 
@@ -25,11 +25,13 @@ function SendForm({ transfer, lines, onClose }: Props & { lines: Line[] }): Reac
   const typed = Form.useWatch('pieces', form) as string[] | undefined;
 
   const ready = lines.filter((line) => line.isReady && line.transfer.actions.includes(Action.SEND));
-  const unmade = lines.filter((line) => !line.isReady && ready.some((other) => sharesFee(line, other)));
+  const unmade = unmadeWith(
+    lines,
+    ready.map((line) => line.transfer),
+  );
   if (ready.length + unmade.length <= 1)
     return <ActDialog action={Action.SEND} subject={{ bookingId: transfer.bookingId, transfer }} onClose={onClose} />;
 
-  const unmadeNames = unmade.map(lineName).join(t(', ', '、'));
   return (
     <FormDialog
       title={t('Send the delivery', '整单发货')}
@@ -48,16 +50,7 @@ function SendForm({ transfer, lines, onClose }: Props & { lines: Line[] }): Reac
         <div className="subject">
           <Place label={t('To', '收货')} stop={transfer.to} isDestination />
         </div>
-        {unmade.length > 0 && (
-          <Alert
-            type="warning"
-            showIcon
-            title={t(
-              `Not finished yet: ${unmadeNames}. The delivery fee covers one trip, so send them together if there is time.`,
-              `${unmadeNames} 尚未完工。送货费只含一趟，时间允许时请一并发货。`,
-            )}
-          />
-        )}
+        {unmade.length > 0 && <Alert type="warning" showIcon title={unmadeText(unmade, t)} />}
         {ready.map((line, index) => (
           <CountField
             key={noteNumber(line.transfer)}

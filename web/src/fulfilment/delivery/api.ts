@@ -4,7 +4,7 @@ import type { ActRequest } from '../../gen/millpool/v1/fulfilment_pb';
 import { fulfilmentService, POLL_MS } from '../api';
 import { type Line, noteNumber } from './lines';
 
-async function linesOf(bookingId: string): Promise<Line[]> {
+export async function linesOf(bookingId: string): Promise<Line[]> {
   const { purchase } = await fulfilmentService.getFulfilment({ bookingId, withPurchase: true });
   return (purchase as Line[]).sort((a, b) => noteNumber(a.transfer).localeCompare(noteNumber(b.transfer)));
 }

@@ -1,6 +1,7 @@
 /** Which finished parts of a purchase travel together. */
 
 import { Action, Cargo, type DeliveryLine, type PartTransfer } from '../../gen/millpool/v1/fulfilment_pb';
+import type { Translate } from '../../i18n';
 import { partName } from '../../parts/name';
 
 /** Parts that are reported as sent within this time are on one vehicle. */
@@ -49,6 +50,20 @@ function isAnchor({ transfer }: Line, { bookingId, id }: Anchor): boolean {
 export function travellingWith(lines: Line[], anchors: Anchor[]): Line[] {
   const anchored = lines.filter((line) => anchors.some((anchor) => isAnchor(line, anchor)));
   return lines.filter((line) => anchored.some((other) => isTogether(line, other)));
+}
+
+/** The unfinished lines that share the anchors' delivery fee. */
+export function unmadeWith(lines: Line[], anchors: Anchor[]): Line[] {
+  const anchored = lines.filter((line) => line.isReady && anchors.some((anchor) => isAnchor(line, anchor)));
+  return lines.filter((line) => !line.isReady && anchored.some((other) => sharesFee(line, other)));
+}
+
+export function unmadeText(unmade: Line[], t: Translate): string {
+  const names = unmade.map(lineName).join(t(', ', '、'));
+  return t(
+    `Not finished yet: ${names}. The delivery fee covers one trip, so send them together if there is time.`,
+    `${names} 尚未完工。送货费只含一趟，时间允许时请一并发货。`,
+  );
 }
 
 /** The lines of a transfer's delivery note. Once its parts are made, it leaves out those that are not. */

@@ -18,6 +18,7 @@ import { hasTimes, type PartForm, pricedSteps, type TextName } from './form';
 import { answerOf, hasBlank } from './parts';
 import { type Context, lacks, listedRate } from './read';
 import { SupplyField } from './SupplyField';
+import { totalText } from './total';
 import type { PricedPart, PricedQuantity } from './usePriced';
 
 const SIZE_FIELDS = ['shape', 'length', 'width', 'height', 'diameter'];
@@ -112,7 +113,7 @@ function PriceField({
               ? t(`${byUse} at your rates`, `按本厂费率 ${byUse}`)
               : t('Follows your minutes', '填写工时后自动算出')}
           </div>
-          {total && <b>{t(`${total} in all`, `合计 ${total}`)}</b>}
+          {total && <b>{totalText(total, props.priced.part, t)}</b>}
         </>
       }
     />
@@ -172,7 +173,7 @@ export function PartFields(props: Props): ReactNode {
   const server = useServerText();
   const { priced, context, classIds, isChecked, onChange } = props;
   const { part, form, faults, quantities } = priced;
-  const hasBuyerTimes = !answerOf(part) && hasTimes(draftOf(part.order));
+  const hasBuyerTimes = !answerOf(part) && part.earlier.length === 0 && hasTimes(draftOf(part.order));
 
   const failed = quantities.find(({ preview }) => preview.error)?.preview;
   const problem = failed && problemOf(failed.error);
@@ -193,6 +194,9 @@ export function PartFields(props: Props): ReactNode {
         <div className="quoted">
           {t('The buyer has suggested times. Check them.', '以下工时原为需求方所填，请核对。')}
         </div>
+      )}
+      {!answerOf(part) && part.earlier.length > 0 && (
+        <div className="quoted">{t('Filled in from your last answer. Check it.', '已按上次报价填写，请核对。')}</div>
       )}
       <RouteFields isForPlant />
       <div className="draft-grid">

@@ -16,6 +16,7 @@ import { DeclineDialog } from './DeclineDialog';
 import { answerable, answerOf, hasBlank, isOffered, mayDecline, type Part, type Question } from './parts';
 import { Picture } from './Picture';
 import { Status } from './Status';
+import { totalText } from './total';
 
 function Request({ part }: { part: Part }): ReactNode {
   const t = useT();
@@ -68,10 +69,7 @@ function SentAnswer({ part }: { part: Part }): ReactNode {
     const { fenPerPiece, estimateFen, order } = question.plant;
     const each = fenPerPiece ? format.money(fenPerPiece) + t(' per piece', '/件') : t('Pay by use', '按实际工时');
     const total = format.money(estimateFen);
-    const price = joined(
-      order && each,
-      isOffered(question, now) && estimateFen > 0n && t(`${total} in all`, `合计 ${total}`),
-    );
+    const price = joined(order && each, isOffered(question, now) && estimateFen > 0n && totalText(total, part, t));
     return [`${format.number(question.quantity)} ${t('pcs', '件')}`, price];
   }
 

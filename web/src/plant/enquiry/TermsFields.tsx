@@ -24,8 +24,8 @@ export function TermsFields({ typed, parts, context, isChecked, onChange }: Prop
   const mayFix = useFulfilmentRules()?.fairOutcomes;
   const rule = typed.isFixed
     ? t(
-        'Prices include VAT. You get the piece price for each good piece, however long setup and machining take. Supplies come on top, and parts that travel together pay one delivery. After an hour, you can no longer raise or withdraw a price. If the buyer books, you have accepted the job.',
-        '价格均含税。加工单价含调机，按合格数结算，与实际用时无关；材料、外协和送货另计，一起送的零件只收一次送货费。报价发出一小时后不能再涨价或撤回，需求方下单即视为本厂接单。',
+        'Prices include VAT. You are paid VAT at your company’s own rate, and none until that rate is set. You get the piece price for each good piece, however long setup and machining take. Supplies come on top, and parts that travel together pay one delivery. After an hour, you can no longer raise or withdraw a price. If the buyer books, you have accepted the job.',
+        '价格均含税；税额按本企业的开票税率结算，未填税率则只付不含税金额。加工单价含调机，按合格数结算，与实际用时无关；材料、外协和送货另计，一起送的零件只收一次送货费。报价发出一小时后不能再涨价或撤回，需求方下单即视为本厂接单。',
       )
     : t(
         'You are paid for the time used, up to the minutes that you state. Supplies must be on your price list. If the buyer books, you have accepted the job.',

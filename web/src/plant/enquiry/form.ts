@@ -66,7 +66,8 @@ function rateText(rate: SupplyRate | undefined, amount: 'fenPerPiece' | 'minimum
 }
 
 export function initialForm(part: Part, classIds: string[]): PartForm {
-  const answer = answerOf(part);
+  const questions = answerOf(part) ? part.questions : part.earlier;
+  const answer = answerOf({ ...part, questions });
   if (!answer) return { draft: { ...firstDraft(part.order, classIds), options: {} }, texts: {} };
 
   const material = answer.prices?.materials[0];
@@ -76,7 +77,7 @@ export function initialForm(part: Part, classIds: string[]): PartForm {
     oneOff: amountText(answer.oneOffFen),
     remark: answer.text,
   };
-  for (const { quantity, plant } of part.questions) texts[`price.${quantity}`] = amountText(plant.fenPerPiece);
+  for (const { quantity, plant } of questions) texts[`price.${quantity}`] ??= amountText(plant.fenPerPiece);
   for (const rate of answer.prices?.outsideSteps ?? []) texts[`outside.${rate.name}`] = rateText(rate, 'fenPerPiece');
 
   return { draft: { ...draftOf(answer.order!), options: {} }, texts };

@@ -19,6 +19,8 @@ export interface Part {
   order: Order;
   /** By quantity. */
   questions: Question[];
+  /** Ended answers about the same work, newest first. */
+  earlier: Question[];
 }
 
 export function groupIdOf({ groupId, id }: Enquiry): string {
@@ -38,11 +40,20 @@ function currentOf(questions: Question[]): Question[] {
   return current.sort((a, b) => a.quantity - b.quantity);
 }
 
-function partOf(questions: Question[]): Part {
+function workOf({ material, size, details, supplies }: Order): string {
+  return JSON.stringify([material, size, supplies, details?.note, details?.drawings.map(({ sha256 }) => sha256)]);
+}
+
+function partOf(all: Question[]): Part {
+  const questions = currentOf(all);
   const { enquiry } = questions.find(({ plant }) => plant.mayAnswer) ?? questions[0]!;
   const order = enquiry.order!;
   const name = partName(order.details) || order.details?.drawings[0]?.name || order.material;
-  return { id: enquiry.id, name, order, questions };
+  const earlier = all.filter(
+    (one) => !questions.includes(one) && one.plant.order && workOf(one.enquiry.order!) === workOf(order),
+  );
+
+  return { id: enquiry.id, name, order, questions, earlier };
 }
 
 /** `records` come newest first. The parts are in the buyer's order. */
@@ -54,7 +65,7 @@ export function partsOf(records: Enquiry[], plantId: string): Part[] {
   );
 
   questions.sort((a, b) => lineOf(a).localeCompare(lineOf(b), 'en', { numeric: true }));
-  return groupedBy(questions, lineOf).map(currentOf).map(partOf);
+  return groupedBy(questions, lineOf).map(partOf);
 }
 
 export function answerable({ questions }: Part): Question[] {

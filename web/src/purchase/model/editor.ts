@@ -70,6 +70,18 @@ export class Editor extends Autosave {
     });
   }
 
+  /** The unbooked row that this row's files would have joined, had it not been with plants. */
+  sentNamesakeOf({ draft }: Row): Row | undefined {
+    const sent = this.rows.filter((row) => this.isSent(row) && !this.storedRow(row)?.booking);
+    return sent.find((row) => draft.drawings.some(({ name }) => isNamesake(row, name)));
+  }
+
+  /** Moves a row's files to another, and removes it. */
+  mergeInto(target: Row, row: Row): void {
+    this.attach(target.key, [...target.draft.drawings, ...row.draft.drawings]);
+    this.remove(row);
+  }
+
   uploadsOf(key: string): UploadQueue {
     const known = this.queues.get(key);
     if (known) return known;
@@ -95,16 +107,21 @@ export class Editor extends Autosave {
   /** The row that a dropped file joins: one of its name, or the only row if that can use it. */
   private rowFor(name: string): Row | undefined {
     const open = this.rows.filter((row) => !this.isSent(row));
-    const namesOf = ({ draft }: Row): string[] => [draft.part, ...draft.drawings.map((file) => stemOf(file.name))];
-    const namesake = open.find((row) =>
-      namesOf(row)
-        .map(foldName)
-        .includes(foldName(stemOf(name))),
-    );
+    const namesake = open.find((row) => isNamesake(row, name));
     if (namesake || this.rows.length > 1) return namesake;
 
     return open.find((row) => isProgram(name) || !namesOf(row).some(Boolean));
   }
+}
+
+function namesOf({ draft }: Row): string[] {
+  return [draft.part, ...draft.drawings.map((file) => stemOf(file.name))];
+}
+
+function isNamesake(row: Row, fileName: string): boolean {
+  return namesOf(row)
+    .map(foldName)
+    .includes(foldName(stemOf(fileName)));
 }
 
 function newestByName(drawings: DraftDrawing[]): DraftDrawing[] {

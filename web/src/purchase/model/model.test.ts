@@ -1,10 +1,12 @@
 import { create } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
-import { type PurchaseRow, PurchaseSchema } from '../../gen/millpool/v1/purchase_pb';
+import { EnquiryStage } from '../../gen/millpool/v1/parts_pb';
+import { type PurchaseRow, PurchaseRowSchema, PurchaseSchema } from '../../gen/millpool/v1/purchase_pb';
 import { TimesSource } from '../../gen/millpool/v1/quotation_pb';
 import { type Draft, emptyDraft, machineStep } from '../../orders/form/draft';
 import { groupByPart } from './files';
 import { merge } from './merge';
+import { copyOf } from './repeat';
 import { newRow, type Row, withDraft } from './row';
 import { contentOf, storedRowOf } from './stored';
 
@@ -78,4 +80,18 @@ test('a program’s time becomes the buyer’s when it is typed over', () => {
 
   expect(withDraft(read, { quantity: '9' }).timesSource).toBe(TimesSource.NC_PROGRAM);
   expect(withDraft(read, { steps: [{ ...step, runMin: '1' }] }).timesSource).toBe(TimesSource.BUYER);
+});
+
+test.each([
+  [5000n, ''],
+  [0n, '8'],
+])('a row booked at a fixed price of %s fen is bought again with the minutes "%s"', (fenPerPiece, runMin) => {
+  const order = { quantity: 20, route: [{ runSPerPiece: 480 }] };
+  const stored = create(PurchaseRowSchema, {
+    booking: {},
+    enquiries: [{ plants: [{ stage: EnquiryStage.BOOKED, fenPerPiece, order }] }],
+  });
+  const booked = row(1, { quantity: '20', steps: [machineStep({ runMin: '1', lotMin: '5' })] });
+
+  expect(copyOf(booked, stored).draft).toMatchObject({ quantity: '20', steps: [{ runMin, lotMin: '' }] });
 });

@@ -32,7 +32,7 @@ function AnswerTerms({
   const t = useT();
   const format = useFormat();
   const words = useLineWords();
-  const until = format.date(validUntilS);
+  const until = format.dateTime(validUntilS);
   const oneOff = format.money(oneOffFen);
 
   return (
@@ -70,6 +70,9 @@ export default function Answers({ row, enquiries, line, answers }: Props): React
   function tile(plant: AskedPlant): ReactNode {
     const { plantId } = plant;
     const tier = answers.find((answer) => answer.rowId === row.id && answer.plantId === plantId)?.price;
+    const deliveryFen = tier?.price?.supplies?.deliveryFen ?? 0n;
+    const delivery = format.money(deliveryFen);
+
     return (
       <Tile
         key={plantId}
@@ -81,6 +84,14 @@ export default function Answers({ row, enquiries, line, answers }: Props): React
         onChoose={() => editor.changeRow(row.key, { plantId })}
       >
         {tier?.refusal && <Refusal refusal={tier.refusal} />}
+        {deliveryFen > 0n && editor.rows.length > 1 && (
+          <span className="muted">
+            {t(
+              `Includes ${delivery} to deliver it alone. Parts that travel together share one delivery.`,
+              `含单独送货费 ${delivery}，合并送货只收一次`,
+            )}
+          </span>
+        )}
         <AnswerTerms plant={plant} />
       </Tile>
     );

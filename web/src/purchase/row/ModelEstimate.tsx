@@ -11,7 +11,7 @@ import { type DraftDrawing, machineStep } from '../../orders/form/draft';
 import { useLineWords } from '../../quotations/line';
 import { useRowEditor } from '../context';
 import { isSame } from '../model/merge';
-import type { RowReading } from '../model/reading';
+import { readRow, type RowReading } from '../model/reading';
 import type { Row } from '../model/row';
 
 interface Props {
@@ -32,9 +32,10 @@ export default function ModelEstimate({ row, file, reading, isPriced }: Props): 
 
   const fill = useEffectEvent((found: Finding) => {
     // A program may have filled in the route since this render.
-    const draft = editor.rows.find(({ key }) => key === row.key)?.draft;
-    if (!draft || row.measured === file.sha256 || faultOf(found)) return;
+    const current = editor.rows.find(({ key }) => key === row.key);
+    if (!current || row.measured === file.sha256 || faultOf(found)) return;
 
+    const { draft, suggestsRoute } = current;
     const model = found.model!;
     const hasBlank = draft.length || draft.width || draft.height || draft.diameter;
     const stock = { ...stockOf(model, model.round ? 'round' : 'block', ALLOWANCE_MM), massKg: draft.massKg };
@@ -44,6 +45,8 @@ export default function ModelEstimate({ row, file, reading, isPriced }: Props): 
     if (!hasBlank || isReplacement) editor.changeDraft(row.key, stock);
     const hasProgram = draft.drawings.some(({ name }) => isProgram(name));
     if (!hasProgram && isSame(draft.steps, [machineStep()])) editor.changeDraft(row.key, { steps });
+    // A round part may be milled too, so its suggestion rules out no plant.
+    if (model.round) editor.changeRow(row.key, { suggestsRoute });
     editor.changeRow(row.key, { measured: file.sha256 });
   });
 
@@ -55,7 +58,8 @@ export default function ModelEstimate({ row, file, reading, isPriced }: Props): 
   if (!finding) return <Unfinished inspection={inspection} />;
 
   const { size, massG, details, material, quantity, supplies } = reading.asTyped;
-  const suggestion = !isSent && words.making(reading.asTyped);
+  const suggestsRoute = row.suggestsRoute || !!finding.model?.round;
+  const suggestion = !isSent && words.making(readRow({ ...row, suggestsRoute }, editor.alliance, t).asTyped);
   return (
     <>
       {!isSent && <Remarks finding={finding} />}

@@ -18,6 +18,7 @@ import { RowStatus } from './RowStatus';
 const Answers = lazy(() => import('./Answers'));
 const ModelEstimate = lazy(() => import('./ModelEstimate'));
 const Picture = lazy(() => import('../picture/Picture'));
+const RowNotes = lazy(() => import('./RowNotes'));
 const RowPrice = lazy(() => import('./RowPrice'));
 const SentPart = lazy(() => import('./SentPart'));
 
@@ -25,6 +26,7 @@ interface Props {
   row: Row;
   position: number;
   prices: PricePurchaseResponse | undefined;
+  isCancelled: boolean;
 }
 
 function RemoveButton({ row }: { row: Row }): ReactNode {
@@ -45,7 +47,7 @@ function RemoveButton({ row }: { row: Row }): ReactNode {
 }
 
 /** One part: its picture, its fields, where its times come from, and its price. */
-export const PartRow = memo(function PartRow({ row, position, prices }: Props): ReactNode {
+export const PartRow = memo(function PartRow({ row, position, prices, isCancelled }: Props): ReactNode {
   const t = useT();
   const server = useServerText();
   const editor = useRowEditor(row.key);
@@ -78,7 +80,7 @@ export const PartRow = memo(function PartRow({ row, position, prices }: Props): 
         </div>
         <div className="row-head">
           <h2>{name}</h2>
-          <RowStatus row={row} hasTimes={reading.hasTimes} line={line} />
+          <RowStatus row={row} hasTimes={reading.hasTimes} line={line} isCancelled={isCancelled} />
           <div className="row">
             {isSent && !isBooked && (
               <Button size="small" onClick={() => setOpenedFor(isChanging ? undefined : enquiryIds)}>
@@ -89,8 +91,13 @@ export const PartRow = memo(function PartRow({ row, position, prices }: Props): 
           </div>
         </div>
         <div className="row-body draft-fields">
-          <Suspense>{isSent && <SentPart stored={stored!} line={line} isChanging={isChanging} />}</Suspense>
+          <Suspense>
+            {isSent && <SentPart stored={stored!} line={line} isChanging={isChanging} isCancelled={isCancelled} />}
+          </Suspense>
           {(!isSent || isChanging) && <RowFields row={row} />}
+          <Suspense>
+            {!isSent && (draft.drawings.length > 0 || stored?.hasOutdatedEnquiry) && <RowNotes row={row} />}
+          </Suspense>
           <Suspense>
             {model && !isBooked && <ModelEstimate row={row} file={model} reading={reading} isPriced={!!line} />}
           </Suspense>

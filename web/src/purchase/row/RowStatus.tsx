@@ -9,8 +9,15 @@ import { useRowEditor } from '../context';
 import type { Row } from '../model/row';
 import { bookedAnswerOf } from '../model/stored';
 
+interface Props {
+  row: Row;
+  hasTimes: boolean;
+  line?: PricedLine;
+  isCancelled: boolean;
+}
+
 /** Where a row's times come from, and how far it has come. */
-export function RowStatus({ row, hasTimes, line }: { row: Row; hasTimes: boolean; line?: PricedLine }): ReactNode {
+export function RowStatus({ row, hasTimes, line, isCancelled }: Props): ReactNode {
   const t = useT();
   const format = useFormat();
   const stored = useRowEditor(row.key).storedRow(row);
@@ -18,11 +25,12 @@ export function RowStatus({ row, hasTimes, line }: { row: Row; hasTimes: boolean
 
   const isFromPlant = stage === RowStage.ANSWERED || bookedAnswerOf(stored);
   const source = isFromPlant ? TimesSource.PLANT : hasTimes && row.timesSource;
-  const until = !!line?.confirmedUntilS && format.date(line.confirmedUntilS);
+  const until = !!line?.confirmedUntilS && format.dateTime(line.confirmedUntilS);
 
   return (
     <div className="row row-status">
-      {stage === RowStage.BOOKED && <Pill tone="good">{t('Booked', '已下单')}</Pill>}
+      {isCancelled && <Pill>{t('Cancelled', '已取消')}</Pill>}
+      {stage === RowStage.BOOKED && !isCancelled && <Pill tone="good">{t('Booked', '已下单')}</Pill>}
       {stage === RowStage.ASKED && <Pill tone="info">{t('Waiting for plants', '等待工厂报价')}</Pill>}
       {until && <Pill tone="good">{t(`Confirmed until ${until}`, `已确认，有效至 ${until}`)}</Pill>}
       {source && <Pill>{sourceText(source, t)}</Pill>}

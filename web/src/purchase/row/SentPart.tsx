@@ -15,10 +15,11 @@ interface Props {
   stored: PurchaseRow;
   line: PricedLine | undefined;
   isChanging: boolean;
+  isCancelled: boolean;
 }
 
 /** A row that plants have, in place of its fields. */
-export default function SentPart({ stored, line, isChanging }: Props): ReactNode {
+export default function SentPart({ stored, line, isChanging, isCancelled }: Props): ReactNode {
   const t = useT();
   const format = useFormat();
   const words = useLineWords();
@@ -40,7 +41,7 @@ export default function SentPart({ stored, line, isChanging }: Props): ReactNode
       {!booking && <Files bookingId={purchaseIdOf(stored.order)!} files={order.details?.drawings ?? []} />}
       {booking && (
         <div className="row">
-          <strong className="figure">{format.money(booking.totalFen)}</strong>
+          {!isCancelled && <strong className="figure">{format.money(booking.totalFen)}</strong>}
           <Link to={`/orders/${booking.bookingId}`}>{t('Open the order', '查看订单')}</Link>
         </div>
       )}
