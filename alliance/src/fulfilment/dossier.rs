@@ -2,7 +2,7 @@
 //!
 //! The traveller's types are released and cannot grow. A booking follows the fair rules exactly if it has a dossier.
 
-use super::fair_act::FairAction;
+use super::fair_action::FairAction;
 use super::job::Remedy;
 use super::transfer::Stop;
 use crate::base::id::{BookingId, MemberId};

@@ -13,6 +13,7 @@ mod company;
 mod dossier;
 mod dossiers;
 mod fair_act;
+mod fair_action;
 pub mod feed;
 mod job;
 pub mod reminders;
@@ -37,7 +38,8 @@ pub use dossier::{
 };
 pub use dossiers::DossierImage;
 pub(crate) use dossiers::{Dossiers, Stored as StoredDossiers};
-pub use fair_act::{FairAct, FairAction, PolicyChange, PolicyExtension};
+pub use fair_act::{FairAct, PolicyChange, PolicyExtension};
+pub use fair_action::FairAction;
 pub use job::{
     Counter, EndCause, FirstArticle, HeldReport, Job, JobStage, OperationTimes, Rejection, Remedy,
 };

@@ -79,8 +79,7 @@ impl Party {
             };
             self.client.report_work(request)
         };
-        let started =
-            v1::OperationStarted { booking_id: booking_id.clone(), operation, ..Default::default() };
+        let started = v1::OperationStarted { booking_id: booking_id.clone(), operation };
         report(Report::Started(started)).await?;
 
         pace.skip_to(cluster, planned.end_s - EARLY_S).await?;

@@ -20,7 +20,7 @@ function endName(cause: EndCause, t: Translate): string {
     [EndCause.DECLINED]: t('Declined', '已拒单'),
     [EndCause.UNANSWERED]: t('Not answered in time', '超时未答复'),
     [EndCause.COUNTER_REFUSED]: t('Counter refused', '议价未成'),
-    [EndCause.TAKEN_BACK]: t('Time taken back', '工厂收回时段'),
+    [EndCause.TAKEN_BACK]: t('Stopped or taken back', '任务中止或时段收回'),
     [EndCause.DISTURBED]: t('Moved after a disturbance', '因异常转厂'),
     [EndCause.AMENDED]: t('Order changed', '因改单终止'),
     [EndCause.CANCELLED]: t('Cancelled', '已取消'),

@@ -162,6 +162,15 @@ impl State {
             .is_some_and(|lot| !lot.is_remake && self.ask_goes_elsewhere(&lot.order, &job.plant))
     }
 
+    /// Whether a job is paid by use for a part that its plant last made at a fixed price. The minutes alone may not cover its cost.
+    fn repeats_fixed_price(&self, part: u64, job: &Job) -> bool {
+        let key = |number| (part, job.plant.clone(), BookingId::numbered(number));
+        let is_fixed = |lot| self.fixed_prices(lot).iter().any(|price| price.plant == job.plant);
+        let last = self.fulfilment.finished_parts.range(key(0)..key(u64::MAX)).next_back();
+
+        last.is_some_and(|(_, _, id)| *id != job.lot.whole() && is_fixed(*id)) && !is_fixed(job.lot)
+    }
+
     /// Offers a job, and applies the plant's standing rule.
     pub(super) fn offer(&self, t: &mut Traveller, j: usize) {
         let is_owed = self.owes_remake(t, &t.jobs[j]);
@@ -177,7 +186,9 @@ impl State {
         let is_reviewed = !self.is_slot(&job.lot)
             && !has_answered
             && !is_owed
-            && (self.reviews(&job.plant, || job.pay_fen, is_new) || is_short);
+            && (self.reviews(&job.plant, || job.pay_fen, is_new)
+                || is_short
+                || self.repeats_fixed_price(part, job));
         let is_reviewed = is_reviewed || self.has_outdated_fixed_price(job);
         if !job.was_offered {
             job.drawing_revision = revision;

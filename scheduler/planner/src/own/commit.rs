@@ -128,7 +128,11 @@ impl Handle {
         &self,
         work: impl FnOnce() -> Result<T, Refusal> + Send + 'static,
     ) -> Result<T, Failure> {
-        Ok(self.offload.run_low_priority(work).await.map_err(|_| Failure::Unknown)??)
+        // Both hold whole states. Unboxed, their copies fill the stack of an unoptimised build.
+        let work = Box::new(work);
+        let done = self.offload.run_low_priority(move || work().map(Box::new)).await;
+
+        Ok(*done.map_err(|_| Failure::Unknown)??)
     }
 
     async fn repair_own_work(&self, member: MemberId) -> Result<(), Failure> {

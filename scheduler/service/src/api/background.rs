@@ -11,6 +11,8 @@ pub(super) const RETRY_AFTER: Duration = Duration::from_millis(200);
 /// Runs `task` until it ends or the node stops.
 pub(super) fn spawn(core: &Core, task: impl Future<Output = ()> + Send + 'static) {
     let consensus = core.consensus.clone();
+    let task = Box::pin(task);
+
     tokio::spawn(async move {
         tokio::select! {
             biased;

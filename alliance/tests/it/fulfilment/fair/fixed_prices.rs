@@ -124,3 +124,15 @@ fn interrupted_work_without_a_count_is_paid_by_use() {
 
     assert_eq!(shop.fen(["bo", "c"]), [6000; 2]);
 }
+
+#[test]
+fn a_plant_reviews_a_repeat_by_use_of_what_it_made_at_a_fixed_price() {
+    for (fen_per_piece, stage) in [(700, JobStage::Offered), (0, JobStage::Accepted)] {
+        let mut shop = booked(identity, &["c"]);
+        shop.agree_on("c", shop.job("c").id, 5000, fen_per_piece).unwrap();
+        shop.make(0);
+
+        shop.book(shaft(1), &[("c", shop.alliance.now + 6 * HOUR)]);
+        assert_eq!(shop.job("c").stage, stage);
+    }
+}
