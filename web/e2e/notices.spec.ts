@@ -1,13 +1,13 @@
 /** What the app says about the installation itself: the drill notice and the system warnings. */
 
 import type { Page } from '@playwright/test';
-import { AdminService } from '../src/gen/millpool/v1/admin_pb';
+import { AdminService, Role } from '../src/gen/millpool/v1/admin_pb';
 import { ChannelKind } from '../src/gen/millpool/v1/company_pb';
 import { FulfilmentService } from '../src/gen/millpool/v1/fulfilment_pb';
 import { Cluster, freePorts, midMonthClock } from './support/cluster';
 import { addShop, BUYER, OPERATOR, region, seedRules, todo, trackedOrder } from './support/jobs';
 import { pageTexts } from './support/pdf';
-import { book, id, openAs, tokenOf } from './support/seed';
+import { addPerson, book, id, openAs, tokenOf } from './support/seed';
 import { button, confirm } from './support/shop';
 import { expect, switchLanguage, test } from './support/test';
 
