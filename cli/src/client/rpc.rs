@@ -82,6 +82,8 @@ write!(
     BuyOwnOrderRequest,
     SyncOwnOrdersRequest,
     SaveQuotationRequest,
+    SavePurchaseRequest,
+    QuotePurchaseRequest,
     BookSlotRequest,
     PutHourlyMachineRequest,
     ExtendSlotRequest,
@@ -176,6 +178,21 @@ methods! {
     repeatable book_quotation BookQuotation(BookQuotationRequest) -> BookQuotationResponse;
     /// Deletes a quotation.
     repeatable delete_quotation DeleteQuotation(DeleteQuotationRequest) -> DeleteQuotationResponse;
+
+    /// Creates or replaces a purchase. An empty request id is filled in.
+    write save_purchase SavePurchase(SavePurchaseRequest) -> SavePurchaseResponse;
+    /// One purchase.
+    read get_purchase GetPurchase(GetPurchaseRequest) -> GetPurchaseResponse;
+    /// A page of your company's purchases.
+    read list_purchases ListPurchases(ListPurchasesRequest) -> ListPurchasesResponse;
+    /// Deletes a purchase.
+    repeatable delete_purchase DeletePurchase(DeletePurchaseRequest) -> DeletePurchaseResponse;
+    /// Sends a purchase's rows to plants.
+    repeatable ask_plants AskPlants(AskPlantsRequest) -> AskPlantsResponse;
+    /// A purchase's current prices.
+    read price_purchase PricePurchase(PricePurchaseRequest) -> PricePurchaseResponse;
+    /// Saves them as a quotation. An empty request id is filled in.
+    write quote_purchase QuotePurchase(QuotePurchaseRequest) -> QuotePurchaseResponse;
 
     /// Your company's events after a cursor.
     read list_events ListEvents(ListEventsRequest) -> ListEventsResponse;
