@@ -143,7 +143,7 @@ impl State {
         if self.may_share_delivery(&lot.order, None) {
             let by =
                 self.promise_within(&lot.order, terms, std::slice::from_ref(lot), 0, lot.completes_at())?;
-            self.share_deliveries(*id, by, Placed::Anew);
+            self.share_deliveries(*id, by, Placed::New);
         }
 
         let mut booking = Booking::clone(self.booking(id)?);

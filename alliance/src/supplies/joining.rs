@@ -16,7 +16,7 @@ use std::sync::Arc;
 #[derive(Clone, Copy)]
 pub(crate) enum Placed<'a> {
     /// They are new, and each is priced with a delivery of its own.
-    Anew,
+    New,
     /// An amendment has kept them. This was the first.
     AsBefore(&'a Booking),
 }

@@ -55,7 +55,7 @@ impl State {
                 let id = BookingId::numbered(self.bookings_given);
                 let first = self.new_lot(id, buyer, order, terms, *hold_s, layout);
                 self.add_lots(before, &first, layout, &Inherited::default())?;
-                self.promise_lots(&id, order, terms, None, None, Placed::Anew)?;
+                self.promise_lots(&id, order, terms, None, None, Placed::New)?;
                 id
             }
             Change::Amend { booking, order, terms, keeps_lots, fee_max_fen } => {
@@ -231,7 +231,7 @@ impl State {
             terms,
             Some(whole),
             stays_late.then_some(old.promise.by),
-            Placed::Anew,
+            Placed::New,
         )
     }
 
