@@ -1,4 +1,4 @@
-# Three coordinators on one host. See docs/containers.md.
+# Three coordinators on one host. See docs/operators/containers.md.
 name: millpool
 
 x-image: &image

@@ -44,7 +44,7 @@ else
 	@deploy/tests/demo-archive $(TARGET_DIR)/dist/millpool-demo-*.tar.gz
 endif
 
-test-systemd: dist ## The commands of docs/install.md on hosts with a real systemd (root) [DATA=DIR]
+test-systemd: dist ## The commands of docs/operators/install.md on hosts with a real systemd (root) [DATA=DIR]
 	$(say) "Three nodes under systemd"
 	@deploy/tests/three-nodes $(if $(DATA),$(abspath $(DATA)))
 	$(say) "One server under systemd"

@@ -1,4 +1,4 @@
-//! Books a purchase order once, and follows it to the statement. See docs/quickstart-booking.md.
+//! Books a purchase order once, and follows it to the statement. See docs/programmers/quickstart-booking.md.
 
 use millpool_cli::client::{Client, ClientOptions, TlsOptions};
 use millpool_proto::v1::{self, Action, EventKind, TodoKind};

@@ -1,5 +1,5 @@
 # The cluster of ../kubernetes, with drawings and backups in the buckets given to `init`.
-# Write ACCESS_KEY_ID:SECRET_ACCESS_KEY to the file `s3-keys` here first. See docs/containers.md.
+# Write ACCESS_KEY_ID:SECRET_ACCESS_KEY to the file `s3-keys` here first. See docs/operators/containers.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: millpool

@@ -1,4 +1,4 @@
-# The cluster of ../kubernetes, with drawings and backups on a ReadWriteMany volume, as before 0.2.0. See docs/containers.md.
+# The cluster of ../kubernetes, with drawings and backups on a ReadWriteMany volume, as before 0.2.0. See docs/operators/containers.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: millpool

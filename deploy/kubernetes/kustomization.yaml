@@ -1,4 +1,4 @@
-# Create the folder `alliance` here first. See docs/containers.md.
+# Create the folder `alliance` here first. See docs/operators/containers.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: millpool

@@ -70,13 +70,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The metric in the label "of" is above 80 % of its limit.
-          remedy: For connections, raise LimitNOFILE; for webhooks, repair the receiver. Otherwise see Sizing in docs/operator.md.
+          remedy: For connections, raise LimitNOFILE; for webhooks, repair the receiver. Otherwise see Sizing in docs/operators/servers.md.
       - alert: MillpoolCertificateExpiring
         expr: millpool_certificate_expiry_timestamp_seconds - time() < 30 * 86400
         labels: { severity: warning }
         annotations:
           summary: A certificate expires within 30 days.
-          remedy: Run millpool-scheduler renew, or ask your CA, and replace the file. For peer_ca, see docs/install.md.
+          remedy: Run millpool-scheduler renew, or ask your CA, and replace the file. For peer_ca, see docs/operators/install.md.
       - alert: MillpoolTokensExpiring
         expr: max by (job, role) (millpool_tokens_ending) > 0
         labels: { severity: warning }

@@ -128,10 +128,10 @@ remove_hosts() {
     rm -rf --one-file-system "$disks"
 }
 
-# Prints the commands in the section of docs/install.md whose heading is $1.
+# Prints the commands in the section of docs/operators/install.md whose heading is $1.
 commands_of() {
     awk -v heading="$1" '/^\140\140\140/ { code = !code; next } !code && /^#/ { on = substr($0, index($0, " ") + 1) == heading } on && code' \
-        "$root/docs/install.md" | grep . || fail "docs/install.md has no commands under '$1'"
+        "$root/docs/operators/install.md" | grep . || fail "docs/operators/install.md has no commands under '$1'"
 }
 
 # The operator's CLI and a buyer's, on the host $office.

@@ -1,6 +1,6 @@
 //! Millpool's scheduling solver: takes an instance and returns a plan with a proven lower bound.
 //!
-//! Start at [`solve()`] or [`solve_problem`]. `docs/solver.md` describes the methods.
+//! Start at [`solve()`] or [`solve_problem`]. `docs/how-it-works/solver.md` describes the methods.
 //! Each module imports only those listed before it:
 //!
 //! - `model`: [`Instance`], [`Problem`], [`Calendar`], [`Objective`] and [`Plan`];

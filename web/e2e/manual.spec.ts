@@ -1,4 +1,4 @@
-/** Plays docs/walkthrough.md and checks its amounts. With MANUAL_PICTURES=FOLDER it also takes the guides' pictures. */
+/** Plays docs/buyers/walkthrough.md and checks its amounts. With MANUAL_PICTURES=FOLDER it also takes the guides' pictures. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -29,7 +29,7 @@ const fenOf = (amount: string) => Number(amount.replace(/\D/g, ''));
 
 /** The last column of a page's tables, without signs. */
 function amountsIn(page: string): string[] {
-  const text = readFileSync(join(import.meta.dirname, '../../docs', page), 'utf8');
+  const text = readFileSync(join(import.meta.dirname, '../../docs/buyers', page), 'utf8');
   return [...text.matchAll(/(\d+\.\d\d) \|$/gm)].map(([, amount]) => `¥${amount}`);
 }
 

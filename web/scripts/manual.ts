@@ -1,11 +1,13 @@
 /** Compiles the Markdown in docs/ to element trees, so that the browser needs no parser and inserts no HTML. */
 
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import Slugger from 'github-slugger';
 import { Marked, type MarkedToken, type Token, type Tokens } from 'marked';
 import type { Plugin } from 'vite';
 import { CHINESE, type Content, type Document, type Element } from '../src/help/document.ts';
+
+export const DOCS = join(import.meta.dirname, '../../docs');
 
 const markdown = new Marked({
   extensions: [
@@ -39,10 +41,13 @@ function sizeOf(file: string): Element['props'] {
   return box ? { width: Number(box[1]), height: Number(box[2]) } : {};
 }
 
+/** The path from docs/ to what a link in `file` names. */
+const pathInDocs = (href: string, file: string): string => relative(DOCS, join(dirname(file), href));
+
 /** Where a link leads in the app. Source files are not served, so links to them have no target. */
 function targetOf(href: string, file: string): string | undefined {
   if (/^(#|https?:\/\/)/.test(href)) return href;
-  const [, page, chinese, anchor = ''] = /^([\w-]+)(\.zh-CN)?\.md(#.*)?$/.exec(href) ?? [];
+  const [, page, chinese, anchor = ''] = /^([\w/-]+)(\.zh-CN)?\.md(#.*)?$/.exec(pathInDocs(href, file)) ?? [];
   if (!page) return undefined;
   // A Chinese summary links to its English original for the full rules.
   const isOriginal = !chinese && file.endsWith(`${CHINESE}.md`);
@@ -100,8 +105,10 @@ export function compile(source: string, file: string): Document {
         const href = targetOf(token.href, file);
         return href ? { tag: 'a', props: { href }, children: all(token.tokens) } : all(token.tokens);
       }
-      case 'image':
-        return { tag: 'img', props: { src: token.href, alt: token.text, ...sizeOf(join(dirname(file), token.href)) } };
+      case 'image': {
+        const src = pathInDocs(token.href, file);
+        return { tag: 'img', props: { src, alt: token.text, ...sizeOf(join(DOCS, src)) } };
+      }
       case 'text':
         return token.tokens ? all(token.tokens) : token.text.replace(CHINESE_LINE_BREAK, '');
       case 'escape':

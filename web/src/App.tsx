@@ -82,7 +82,7 @@ function Pages(): ReactNode {
         <Route key={path} path={path} element={<PublicPages />} />
       ))}
       <Route path="/help" element={<HelpPage />} />
-      <Route path="/help/:page" element={<HelpPage />} />
+      <Route path="/help/:folder?/:page" element={<HelpPage />} />
       <Route path="*" element={<SignedIn />} />
     </Routes>
   );

@@ -10,4 +10,4 @@ import pages
 class AgentQuickStart(unittest.TestCase):
     def test_a_simulated_machine_reports_a_job(self):
         with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
-            pages.run(pages.blocks("docs/quickstart-agent.md"), Path(folder))
+            pages.run(pages.blocks("docs/plants/quickstart-agent.md"), Path(folder))

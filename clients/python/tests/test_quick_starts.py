@@ -13,8 +13,8 @@ import pages
 from google.protobuf import descriptor_pool
 from trial import REPO
 
-BOOKING = "docs/quickstart-booking.md"
-BOOKING_ZH = "docs/quickstart-booking.zh-CN.md"
+BOOKING = "docs/programmers/quickstart-booking.md"
+BOOKING_ZH = "docs/programmers/quickstart-booking.zh-CN.md"
 
 
 class QuickStarts(unittest.TestCase):
@@ -48,7 +48,7 @@ class QuickStarts(unittest.TestCase):
                 self.assertIn(method, descriptor_pool.Default().FindServiceByName(f"millpool.v1.{service}").methods_by_name)
 
     def test_load(self):
-        pages.run(pages.blocks("docs/quickstart-load.md"), self.folder)
+        pages.run(pages.blocks("docs/programmers/quickstart-load.md"), self.folder)
 
         machines = {machine["id"] for machine in json.loads(self.written("alliance.json"))["machines"]}
         used = {row["machine"] for row in csv.DictReader(self.written("plan.csv").splitlines())}

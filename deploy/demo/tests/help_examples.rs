@@ -11,7 +11,7 @@ use std::process::{Child, Command, Stdio};
 use tempfile::TempDir;
 
 const DEMO: &str = env!("CARGO_BIN_EXE_millpool-demo");
-const MANUAL: &str = include_str!("../../../docs/cli.md");
+const MANUAL: &str = include_str!("../../../docs/programmers/cli.md");
 
 struct Demo {
     process: Child,

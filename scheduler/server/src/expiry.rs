@@ -49,7 +49,7 @@ impl Expiry {
                 msg!(
                     "certificate-remedy-ca",
                     "trust a new CA on all nodes, agents and clients, issue new certificates, and remove the old CA; see \
-                     docs/install.md"
+                     docs/operators/install.md"
                 ),
             ),
             (

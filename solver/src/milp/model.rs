@@ -1,4 +1,4 @@
-//! The MILP formulation. `docs/solver.md` has it as mathematics, with the same constraint numbers.
+//! The MILP formulation. `docs/how-it-works/solver.md` states it with the same constraint numbers.
 //!
 //! Each job is a path through one node of each of its operations, and each machine is a path through the nodes that it runs.
 //! Between two open windows a machine's path carries only its setup family.

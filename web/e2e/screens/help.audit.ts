@@ -10,7 +10,7 @@ test('the manual', async ({ page, start }) => {
   await follow('Help');
   await audit(page, 'help-contents', 'src /help', title(page, 'Manual'));
   await follow('Concepts');
-  await audit(page, 'help-reference', 'src /help/:page', title(page, 'Concepts'));
+  await audit(page, 'help-reference', 'src /help/:folder?/:page', title(page, 'Concepts'));
   await visit(page, '/help/gone');
   await expect(title(page, 'Page not found')).toBeVisible();
 
@@ -26,7 +26,7 @@ test('the manual', async ({ page, start }) => {
     await expect(picture).not.toHaveJSProperty('naturalWidth', 0);
   }
   await switchLanguage(page);
-  await audit(page, 'help-guide', 'src /help/:page', title(page, "Buyer's guide"));
+  await audit(page, 'help-guide', 'src /help/:folder?/:page', title(page, "Buyer's guide"));
   await follow('Close the manual');
   await expect(page).toHaveURL(/\/orders\?q=shaft$/);
 

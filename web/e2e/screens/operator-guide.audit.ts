@@ -1,4 +1,4 @@
-/** Plays docs/operator-guide.md. With MANUAL_PICTURES=FOLDER it also takes its pictures. */
+/** Plays docs/operators/guide.md. With MANUAL_PICTURES=FOLDER it also takes its pictures. */
 
 import { CapacityService } from '../../src/gen/millpool/v1/capacity_pb';
 import { HolidayService } from '../../src/gen/millpool/v1/holidays_pb';
@@ -138,6 +138,6 @@ test('the first steps and the month’s end', async ({ page, start }) => {
   });
 
   await visit(page, '/help/billing#charges');
-  await audit(page, 'help-money', 'src /help/:page', title(page, 'Prices and payment'));
-  await expect(page).toHaveURL(/\/help\/money#charges$/);
+  await audit(page, 'help-money', 'src /help/:folder?/:page', title(page, 'Prices and payment'));
+  await expect(page).toHaveURL(/\/help\/how-it-works\/money#charges$/);
 });

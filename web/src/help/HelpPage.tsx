@@ -10,8 +10,9 @@ import { NotFound } from '../shell/NotFound';
 import { Loading } from '../ui/Loaded';
 import { Page } from '../ui/Page';
 import { Article } from './Article';
+import { movedTo } from './moved';
 import { GUIDES, loadPage, PAGES, titleOf } from './pages';
-import { MOVED, type Reader, topicOf } from './topics';
+import { type Reader, topicOf } from './topics';
 import './help.css';
 
 const READERS: Partial<Record<Role, Reader>> = {
@@ -64,15 +65,14 @@ function LoadedArticle({ page }: { page: string }): ReactNode {
 
 /** The manual, which needs no session. */
 export default function HelpPage(): ReactNode {
-  const [t, { page }] = [useT(), useParams()];
+  const t = useT();
+  const { folder, page: name = '' } = useParams();
+  const page = folder ? `${folder}/${name}` : name;
   const { hash, search, state } = useLocation();
   const [origin] = useState<string>(state ?? '/');
 
-  const moved = page && (MOVED.get(page + hash) ?? MOVED.get(page));
-  if (moved) {
-    const [target, anchor] = moved.split('#');
-    return <Navigate to={{ pathname: `/help/${target}`, search, hash: anchor ?? hash }} replace />;
-  }
+  const moved = movedTo(page, hash);
+  if (moved) return <Navigate to={{ pathname: `/help/${moved.page}`, search, hash: moved.hash }} replace />;
 
   const links = (
     <div className="manual-bar no-print">

@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { compile } from '../../scripts/manual';
+import { compile, DOCS } from '../../scripts/manual';
 import { type Content, type Element, findHeading } from './document';
+import { MOVED, movedTo } from './moved';
 import { GUIDES, loadPage, PAGES, pictureUrl, titleOf } from './pages';
-import { MOVED, TOPICS, topicOf } from './topics';
+import { TOPICS, topicOf } from './topics';
 
 const elements = (content: Content[] = []): Element[] =>
   content.flatMap((item) => (typeof item === 'string' ? [] : [item, ...elements(item.children)]));
@@ -25,20 +26,31 @@ test.each(['buyer', 'plant', 'operator'] as const)('every screen of the %s has a
   expect(paths.filter((path) => !topicOf(reader, path))).toEqual([]);
 });
 
-test('every task and every moved page exists in both languages', async () => {
-  expect(await exists('buyer#gone')).toEqual([false, false]);
-  for (const topic of [...Object.values(TOPICS).flatMap(Object.values), ...MOVED.values()])
+test('every task exists in both languages', async () => {
+  expect(await exists('buyers/guide#gone')).toEqual([false, false]);
+  for (const topic of Object.values(TOPICS).flatMap(Object.values))
     expect.soft(await exists(topic), topic).toEqual([true, true]);
 });
 
+test('every moved page exists in each of its languages', async () => {
+  for (const target of MOVED.values()) expect.soft(await exists(target), target).not.toContain(false);
+});
+
+test('a former address keeps its anchor unless the section moved', () => {
+  expect(movedTo('buyer', '')).toEqual({ page: 'buyers/guide', hash: '' });
+  expect(movedTo('buyer', '#pay')).toEqual({ page: 'buyers/guide', hash: '#pay' });
+  expect(movedTo('buyer', '#book-a-part')).toEqual({ page: 'buyers/guide', hash: '#buy-parts' });
+  expect(PAGES.filter((page) => movedTo(page, ''))).toEqual([]);
+});
+
 test('a tab or a subpage can have its own task', () => {
-  expect(topicOf('plant', '/plants/hall/prices')).toBe('plant#price-material-and-delivery');
-  expect(topicOf('operator', '/billing/buyer:a?month=2027-01&tab=disputes')).toBe('money#disputes');
-  expect(topicOf('operator', '/billing?tab=journal')).toBe('operator-guide#close-the-month');
+  expect(topicOf('plant', '/plants/hall/prices')).toBe('plants/guide#price-material-and-delivery');
+  expect(topicOf('operator', '/billing/buyer:a?month=2027-01&tab=disputes')).toBe('how-it-works/money#disputes');
+  expect(topicOf('operator', '/billing?tab=journal')).toBe('operators/guide#close-the-month');
 });
 
 /** What buyers and plants must know: money and deadlines. */
-const ESSENTIAL = /^(billing|money|supplies|fulfilment#timeouts)/;
+const ESSENTIAL = /\/(billing|money|supplies|fulfilment#timeouts)/;
 
 test.each(GUIDES)('the Chinese %s links to Chinese pages, or marks English reference pages', async (page) => {
   const { zh } = await loadPage(page);
@@ -53,14 +65,14 @@ test.each(GUIDES)('the Chinese %s links to Chinese pages, or marks English refer
   }
 });
 
-test.each(['money', 'operator-guide'])('%s has the same amounts in both languages', async (page) => {
+test.each(['how-it-works/money', 'operators/guide'])('%s has the same amounts in both languages', async (page) => {
   const { en, zh } = await loadPage(page);
   const amounts = (content: Content[]): Set<string> => new Set(JSON.stringify(content).match(/\d[\d,]*\.\d\d\b/g));
   expect(amounts(en.content)).toContain('436.51');
   expect(amounts(zh!.content)).toEqual(amounts(en.content));
 });
 
-const SERVER_PAGES = ['benchmarks', 'guarantees', 'install', 'operator'];
+const SERVER_PAGES = ['benchmarks', 'how-it-works/guarantees', 'operators/install', 'operators/servers'];
 
 test.each(PAGES.filter((page) => !SERVER_PAGES.includes(page)))('%s mentions no storage format', async (page) => {
   const text = JSON.stringify(await loadPage(page)).replaceAll('\\n', ' ');
@@ -83,6 +95,6 @@ test.each(PAGES)('the links, pictures and bold text of %s work', async (page) =>
 });
 
 test('HTML and links to source files become text', () => {
-  const { content } = compile('a <b>b</b> [c](../Makefile) [d](buyer.md#pay)', 'page.md');
-  expect(elements(content)).toMatchObject([{ tag: 'p' }, { tag: 'a', props: { href: '/help/buyer#pay' } }]);
+  const { content } = compile('a <b>b</b> [c](../../README.md) [d](../buyers/guide.md#pay)', `${DOCS}/plants/page.md`);
+  expect(elements(content)).toMatchObject([{ tag: 'p' }, { tag: 'a', props: { href: '/help/buyers/guide#pay' } }]);
 });

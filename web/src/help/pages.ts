@@ -2,8 +2,8 @@ import type { Language } from '../i18n';
 import { CHINESE, type Document } from './document';
 
 const DOCS = '../../../docs/';
-const documents = import.meta.glob<Document>('../../../docs/*.md', { query: '?document', import: 'default' });
-const titles = import.meta.glob<string>('../../../docs/*.md', { query: '?title', import: 'default', eager: true });
+const documents = import.meta.glob<Document>('../../../docs/**/*.md', { query: '?document', import: 'default' });
+const titles = import.meta.glob<string>('../../../docs/**/*.md', { query: '?title', import: 'default', eager: true });
 const pictures = import.meta.glob<string>('../../../docs/images/*', { query: '?url', import: 'default', eager: true });
 
 export const PAGES = Object.keys(documents)
@@ -12,16 +12,16 @@ export const PAGES = Object.keys(documents)
 
 /** The pages in both languages, in reading order. */
 export const GUIDES = [
-  'walkthrough',
-  'buyer',
-  'purchases',
-  'plant',
-  'operator-guide',
-  'money',
-  'own-work-guide',
-  'overtime',
-  'outcomes',
-  'quickstart-booking',
+  'buyers/walkthrough',
+  'buyers/guide',
+  'buyers/purchases',
+  'plants/guide',
+  'operators/guide',
+  'how-it-works/money',
+  'plants/own-work-guide',
+  'plants/overtime',
+  'how-it-works/outcomes',
+  'programmers/quickstart-booking',
 ];
 
 const pathOf = (page: string, language: Language): string => `${DOCS}${page}${language === 'zh' ? CHINESE : ''}.md`;

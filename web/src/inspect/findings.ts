@@ -1,4 +1,4 @@
-/** What the coordinator reads from a file, as in docs/inspect.md. */
+/** What the coordinator reads from a file, as in docs/buyers/inspect.md. */
 
 import type { Message } from '../api/message';
 

@@ -1,6 +1,6 @@
 //! A time and a price from a blank alone. Both grow with its *size*: its volume to the power 2/3, in cm².
 //!
-//! `docs/inspect.md` has the accuracy.
+//! `docs/benchmarks.md` has the accuracy.
 
 use crate::capacity::registry::Size;
 

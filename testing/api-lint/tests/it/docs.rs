@@ -96,9 +96,9 @@ impl Index {
         found
     }
 
-    /// The services that are only in the schema, or only in `docs/api.md`.
-    fn service_differences(&self) -> Vec<String> {
-        let spans = self.pages[Path::new("docs/api.md")].spans.iter();
+    /// The services that are only in the schema, or only in `page`.
+    fn service_differences(&self, page: &str) -> Vec<String> {
+        let spans = self.pages[Path::new(page)].spans.iter();
         let listed = spans.filter(|span| span.ends_with("Service")).cloned().collect();
         self.services.symmetric_difference(&listed).cloned().collect()
     }
@@ -157,7 +157,8 @@ fn links_paths_and_make_targets_exist() {
 
 #[test]
 fn the_api_page_lists_every_service() {
-    assert_eq!(Index::of(workspace()).service_differences(), [""; 0], "docs/api.md and the schema differ");
+    let page = "docs/programmers/api.md";
+    assert_eq!(Index::of(workspace()).service_differences(page), [""; 0], "{page} and the schema differ");
 }
 
 #[test]
@@ -226,5 +227,6 @@ fn valid_references_and_other_text_pass() {
 
 #[test]
 fn a_missing_or_unknown_service_is_found() {
-    assert_eq!(index_with("`OneService`, `OldService`").service_differences(), ["OldService", "TwoService"]);
+    let index = index_with("`OneService`, `OldService`");
+    assert_eq!(index.service_differences("docs/api.md"), ["OldService", "TwoService"]);
 }

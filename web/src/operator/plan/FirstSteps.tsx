@@ -77,7 +77,7 @@ export function FirstSteps(): ReactNode {
     <Section
       title={t('First steps', '开始使用')}
       hint={t('The plan appears here when the first plant has machines.', '第一家工厂导入设备后，这里将显示排产计划。')}
-      actions={<Link to="/help/operator-guide#first-steps">{t('Read the guide', '查看指南')}</Link>}
+      actions={<Link to="/help/operators/guide#first-steps">{t('Read the guide', '查看指南')}</Link>}
     >
       <ol className="first-steps">
         {steps.map(({ title, text, to, isDone }, index) => (

@@ -56,7 +56,9 @@ fn manual_row(kind: LineKind) -> String {
 
 #[test]
 fn the_manual_has_the_table_of_rules() {
-    let manual = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/money.md")).unwrap();
+    let manual =
+        std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/how-it-works/money.md"))
+            .unwrap();
     let table = LineKind::ALL.map(manual_row).join("\n");
     assert!(manual.contains(&table), "{table}");
 }
