@@ -126,17 +126,17 @@ export function compile(source: string, file: string): Document {
   return document;
 }
 
-/** Loads `PAGE.md?document` as a `Document`, and `PAGE.md?title` as its title. */
+/** Loads `PAGE.md?document` as a `Document`. */
 export function manual(): Plugin {
   return {
     name: 'manual',
     load: {
-      filter: { id: /\.md\?(document|title)$/ },
+      filter: { id: /\.md\?document$/ },
       handler(id) {
-        const [file = '', part] = id.split('?');
+        const [file = ''] = id.split('?');
         this.addWatchFile(file);
         const document = compile(readFileSync(file, 'utf8'), file);
-        return `export default ${JSON.stringify(part === 'title' ? document.title : document)}`;
+        return `export default ${JSON.stringify(document)}`;
       },
     },
   };

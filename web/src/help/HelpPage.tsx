@@ -3,15 +3,14 @@ import { type ReactNode, useState } from 'react';
 import { Link, Navigate, useLocation, useParams, useSearchParams } from 'react-router';
 import { session } from '../auth/session';
 import { Role } from '../gen/millpool/v1/admin_pb';
-import { type Language, useT } from '../i18n';
+import { useT } from '../i18n';
 import { useStore } from '../lib/store';
 import { Frame } from '../shell/Frame';
 import { NotFound } from '../shell/NotFound';
 import { Loading } from '../ui/Loaded';
-import { Page } from '../ui/Page';
 import { Article } from './Article';
 import { movedTo } from './moved';
-import { GUIDES, loadPage, PAGES, titleOf } from './pages';
+import { INDEX, loadPage, PAGES } from './pages';
 import { type Reader, topicOf } from './topics';
 import './help.css';
 
@@ -22,35 +21,13 @@ const READERS: Partial<Record<Role, Reader>> = {
   [Role.AUDITOR]: 'operator',
 };
 
-function PageList({ title, pages, language }: { title: string; pages: string[]; language: Language }): ReactNode {
-  return (
-    <section className="panel">
-      <h2>{title}</h2>
-      <ul className="manual-pages">
-        {pages.map((page) => (
-          <li key={page}>
-            <Link to={`/help/${page}`}>{titleOf(page, language)}</Link>
-          </li>
-        ))}
-      </ul>
-    </section>
-  );
-}
-
 /** The contents. With `?for=PATH` it leads on to that screen's task, so the frame need not load the table of tasks. */
 function Contents(): ReactNode {
-  const [t, [query], role] = [useT(), useSearchParams(), useStore(session)?.person?.role];
+  const [query] = useSearchParams();
+  const role = useStore(session)?.person?.role;
   const topic = topicOf(READERS[role ?? Role.UNSPECIFIED] ?? 'visitor', query.get('for') ?? '');
-  if (topic) return <Navigate to={`/help/${topic}`} replace />;
-  const reference = PAGES.filter((page) => !GUIDES.includes(page));
-  return (
-    <Page title={t('Manual', '使用手册')}>
-      <div className="stack">
-        <PageList title={t('Guides', '操作指南')} pages={GUIDES} language={t.language} />
-        <PageList title={t('Reference', '参考资料（英文）')} pages={reference} language="en" />
-      </div>
-    </Page>
-  );
+
+  return topic ? <Navigate to={`/help/${topic}`} replace /> : <LoadedArticle page={INDEX} />;
 }
 
 function LoadedArticle({ page }: { page: string }): ReactNode {

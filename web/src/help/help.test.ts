@@ -3,8 +3,22 @@ import { expect, test } from 'vitest';
 import { compile, DOCS } from '../../scripts/manual';
 import { type Content, type Element, findHeading } from './document';
 import { MOVED, movedTo } from './moved';
-import { GUIDES, loadPage, PAGES, pictureUrl, titleOf } from './pages';
+import { INDEX, loadPage, PAGES, pictureUrl } from './pages';
 import { TOPICS, topicOf } from './topics';
+
+/** The pages in both languages, apart from the index. */
+const GUIDES = [
+  'buyers/walkthrough',
+  'buyers/guide',
+  'buyers/purchases',
+  'plants/guide',
+  'operators/guide',
+  'how-it-works/money',
+  'plants/own-work-guide',
+  'plants/overtime',
+  'how-it-works/outcomes',
+  'programmers/quickstart-booking',
+];
 
 const elements = (content: Content[] = []): Element[] =>
   content.flatMap((item) => (typeof item === 'string' ? [] : [item, ...elements(item.children)]));
@@ -40,6 +54,8 @@ test('a former address keeps its anchor unless the section moved', () => {
   expect(movedTo('buyer', '')).toEqual({ page: 'buyers/guide', hash: '' });
   expect(movedTo('buyer', '#pay')).toEqual({ page: 'buyers/guide', hash: '#pay' });
   expect(movedTo('buyer', '#book-a-part')).toEqual({ page: 'buyers/guide', hash: '#buy-parts' });
+  expect(movedTo('operator', '#upgrade')).toEqual({ page: 'operators/upgrading', hash: '' });
+  expect(movedTo('spreadsheets', encodeURI('#导入指南'))?.page).toBe('plants/own-work-guide');
   expect(PAGES.filter((page) => movedTo(page, ''))).toEqual([]);
 });
 
@@ -55,8 +71,7 @@ const ESSENTIAL = /\/(billing|money|supplies|fulfilment#timeouts)/;
 test.each(GUIDES)('the Chinese %s links to Chinese pages, or marks English reference pages', async (page) => {
   const { zh } = await loadPage(page);
   for (const { props: { href = '' } = {}, children } of elements(zh!.content)) {
-    // The page on spreadsheets has Chinese sections.
-    if (!href.includes('?lang=en') || /#\p{Script=Han}/u.test(href)) continue;
+    if (!href.includes('?lang=en')) continue;
 
     const target = href.replace('/help/', '').replace('?lang=en', '');
     expect.soft(children!.join(''), target).toMatch(/（英文）$/);
@@ -72,15 +87,23 @@ test.each(['how-it-works/money', 'operators/guide'])('%s has the same amounts in
   expect(amounts(zh!.content)).toEqual(amounts(en.content));
 });
 
-const SERVER_PAGES = ['benchmarks', 'how-it-works/guarantees', 'operators/install', 'operators/servers'];
+const FORMAT_PAGES = ['benchmarks', 'operators/upgrading'];
 
-test.each(PAGES.filter((page) => !SERVER_PAGES.includes(page)))('%s mentions no storage format', async (page) => {
+test.each(PAGES.filter((page) => !FORMAT_PAGES.includes(page)))('%s mentions no storage format', async (page) => {
   const text = JSON.stringify(await loadPage(page)).replaceAll('\\n', ' ');
   expect(text.match(/storage\s+format|format\s+\d\d\b|存储格式/gi)).toBeNull();
 });
 
-test('the guides are the pages with a translation', () => {
-  expect(PAGES.filter((page) => titleOf(page, 'zh')).sort()).toEqual([...GUIDES].sort());
+test.each(PAGES)('%s has a translation only if it is a guide or the index', async (page) => {
+  const { zh } = await loadPage(page);
+  expect(!!zh).toBe([...GUIDES, INDEX].includes(page));
+});
+
+test.each(['en', 'zh'] as const)('the index in %s lists every page once', async (language) => {
+  const index = await loadPage(INDEX);
+  const links = elements(index[language]!.content).flatMap(({ props }) => props?.href ?? []);
+  const listed = links.map((href) => href.replace('/help/', '').replace('?lang=en', ''));
+  expect([INDEX, ...listed].sort()).toEqual([...PAGES].sort());
 });
 
 test.each(PAGES)('the links, pictures and bold text of %s work', async (page) => {

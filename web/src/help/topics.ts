@@ -41,7 +41,7 @@ export const TOPICS: Record<Reader, Record<string, string>> = {
     receipts: 'plants/guide#send-and-receive',
     enquiries: 'plants/guide#answer-an-enquiry',
     planning: 'plants/own-work-guide',
-    'planning/import': 'plants/own-work-guide#add-orders',
+    'planning/import': 'plants/own-work-guide#import-an-export',
     reports: 'plants/guide#check-your-income',
     billing: 'plants/guide#check-your-income',
   },
