@@ -75,4 +75,4 @@ shellcheck:
 	@shellcheck --external-sources --source-path=SCRIPTDIR deploy/dist deploy/debian/maintainer-script deploy/tests/* \
 		$$(grep -rlE '^#!.*[/ ](ba)?sh$$|^# shellcheck shell=' .ci) web/scripts/*.sh node-agent/tests/counterparts/setup.sh \
 		deploy/setup deploy/install-packages deploy/find-* deploy/python-env deploy/demo-archive/pack examples/*.sh clients/python/tests/*.sh \
-		deploy/portable/* deploy/windows/cargo deploy/windows/dist scheduler/server/src/init/deploy.sh
+		benches/run deploy/portable/* deploy/windows/cargo deploy/windows/dist scheduler/server/src/init/deploy.sh

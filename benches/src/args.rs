@@ -38,6 +38,9 @@ pub(crate) struct Args {
     /// Apply the recommended policy preset to the cluster
     #[arg(long, conflicts_with_all = ["endpoints", "replay", "own_orders"])]
     pub(crate) preset: bool,
+    /// Use the recommended preset, with own orders, overtime, and material and delivery in every third order
+    #[arg(long, conflicts_with_all = ["endpoints", "replay", "own_orders", "offer_overtime", "ledger"])]
+    pub(crate) everyday: bool,
     /// When the solver runs: never (off), five seconds in every ten (usual), or continuously (always)
     #[arg(long, value_name = "WHEN", default_value = "usual")]
     pub(crate) solver: Solver,
@@ -47,6 +50,9 @@ pub(crate) struct Args {
     /// Run the clients at the lowest priority, to approximate clients on separate machines
     #[arg(long, requires = "overload")]
     pub(crate) yielding: bool,
+    /// Run the clients on one half of the cores, and the coordinators on the other (needs taskset)
+    #[arg(long, requires = "overload", conflicts_with = "yielding")]
+    pub(crate) separate_cores: bool,
     /// Random seed
     #[arg(long, value_name = "K", default_value_t = 1)]
     pub(crate) seed: u64,
@@ -113,8 +119,8 @@ pub(crate) struct Args {
     /// First run the same against this millpool-scheduler, such as the previous release's
     #[arg(long, value_name = "FILE", requires = "compared")]
     pub(crate) baseline: Option<PathBuf>,
-    /// The coordinator to start in place of the one beside this program.
-    #[arg(skip)]
+    /// Start this millpool-scheduler, such as an earlier release's [default: the one beside this program]
+    #[arg(long, value_name = "FILE", conflicts_with = "endpoints")]
     pub(crate) coordinator: Option<PathBuf>,
     /// Run agents for this many plants, each with ten machines that change state once a second
     #[arg(long, value_name = "PLANTS", group = "run", value_parser = count(1..))]

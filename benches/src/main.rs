@@ -5,7 +5,7 @@
 //! | Subject | Modules |
 //! |---|---|
 //! | The command line and exit codes | [`subcommands`], [`args`], [`exit`] |
-//! | The cluster and its clients | [`stage`], [`buyer`], [`floor`], [`pace`] |
+//! | The cluster and its clients | [`stage`], [`buyer`], [`floor`], [`pace`], [`cores`] |
 //! | The default workload: bookings, quotes and reads | [`calls`] |
 //! | The comparison with etcd | [`beside`], [`etcd`] |
 //! | Benchmarks without a cluster | [`offline`], [`replay`], [`own_orders`] |
@@ -18,6 +18,7 @@ mod basket;
 mod beside;
 mod buyer;
 mod calls;
+mod cores;
 mod destination;
 mod direct;
 mod disturbed;

@@ -4,14 +4,13 @@
 
 use crate::args::Args;
 use crate::buyer::Buyer;
-use crate::calls;
 use crate::pace::{AT_ONCE_MAX, NOT_SENT, Pace};
 use crate::report::{Results, median};
 use crate::sample::Sample;
 use crate::stage::Stage;
 use crate::targets;
-use anyhow::{Context as _, ensure};
-use rustix::process::{Pid, setpriority_process};
+use crate::{calls, cores};
+use anyhow::ensure;
 use std::time::{Duration, Instant};
 
 /// How often each has its turn.
@@ -43,9 +42,14 @@ pub(crate) async fn run(
     results: &mut Results,
 ) -> anyhow::Result<()> {
     if args.yielding {
-        give_way()?;
+        cores::give_way()?;
         results.note("the clients had the lowest priority, at the peaks too".to_owned());
     }
+    if args.separate_cores {
+        cores::separate_from(stage.process_ids())?;
+        results.note("the clients had one half of the cores, and the coordinators the other".to_owned());
+    }
+
     let memory_before = stage.resident_bytes();
     let alone = calls::book(stage, Pace::of(args), 1).await?;
     results.add("book", 1, &alone);
@@ -62,19 +66,6 @@ pub(crate) async fn run(
     let mib = |bytes: Vec<u64>| bytes.iter().map(|b| format!("{}", b >> 20)).collect::<Vec<_>>().join(", ");
     let (before, after) = (mib(memory_before), mib(stage.resident_bytes()));
     results.note(format!("resident memory of the nodes before and after: {before} and {after} MiB"));
-    Ok(())
-}
-
-/// Gives this process the lowest priority: to ask costs it as much as to refuse costs the leader, from whom that would be taken.
-fn give_way() -> anyhow::Result<()> {
-    for thread in std::fs::read_dir("/proc/self/task").context("listing this process's threads")? {
-        let id = thread?.file_name().to_string_lossy().parse().ok().and_then(Pid::from_raw);
-        // One that has ended meanwhile takes nothing from anybody.
-        match setpriority_process(id, 19) {
-            Ok(()) | Err(rustix::io::Errno::SRCH) => {}
-            Err(error) => return Err(error).context("lowering the clients' priority"),
-        }
-    }
     Ok(())
 }
 

@@ -8,8 +8,8 @@ use millpool_cli::client::{Client, ClientOptions};
 use millpool_demo::alliance::{Alliance, Blueprint};
 use millpool_demo::clock::{AllianceClock, wall_ms};
 use millpool_demo::cluster::{Cluster, NODES, Options, Version};
-use millpool_demo::setup;
 use millpool_demo::small::Orders;
+use millpool_demo::{everyday, setup};
 use millpool_proto::v1::{CreateOfferRequest, GetStatusRequest, Policy};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -38,6 +38,7 @@ pub(crate) struct Stage {
     spread: bool,
     /// Of each order, where that is said.
     operations: Option<usize>,
+    has_supplies: bool,
     /// A folder to remove in the end.
     temporary: Option<PathBuf>,
 }
@@ -65,6 +66,7 @@ impl Stage {
             leader: 0,
             spread: args.spread,
             operations: args.operations,
+            has_supplies: args.everyday,
             temporary: None,
         };
         if args.endpoints.is_empty() {
@@ -75,7 +77,12 @@ impl Stage {
         if counts.machines == 0 {
             setup::create(&operator, &stage.alliance).await.context("creating the alliance")?;
         }
-        if args.preset {
+
+        if args.everyday {
+            let sign_in = async |member: &str| stage.client(&format!("member:{member}"), 0);
+            let planners = everyday::set_up(&operator, sign_in, &stage.alliance).await?;
+            eprintln!("the plants have {} own orders", planners.first_orders());
+        } else if args.preset {
             setup::wait_for_format(&operator, LEADER_WAIT).await?;
             setup::apply_preset(&operator).await.context("applying the recommended preset")?;
         }
@@ -171,10 +178,14 @@ impl Stage {
         self.own.as_ref().map(|own| own.metrics_address(self.leader))
     }
 
+    /// The running coordinators that were started here.
+    pub(crate) fn process_ids(&self) -> impl Iterator<Item = u32> {
+        (0..NODES).filter_map(|index| self.own.as_ref()?.process_id(index))
+    }
+
     /// The time on processors of each coordinator that was started here, seconds.
     pub(crate) fn busy_s(&self) -> Vec<f64> {
-        let Some(own) = &self.own else { return Vec::new() };
-        (0..NODES).filter_map(|index| crate::agents::busy_s(own.process_id(index)?)).collect()
+        self.process_ids().filter_map(crate::agents::busy_s).collect()
     }
 
     /// As many clients, each another buyer. What they ask for is new, also if some were here before: no request id may come
@@ -187,7 +198,9 @@ impl Stage {
             let client = self.client(&format!("buyer:load-{number}"), number)?;
             Ok(Buyer::new(
                 client,
-                Orders::new(seed, number, start_s, &group).with_operations(self.operations),
+                Orders::new(seed, number, start_s, &group)
+                    .with_operations(self.operations)
+                    .with_supplies(self.has_supplies),
             ))
         };
         (0..count).map(buyer).collect()
@@ -200,8 +213,7 @@ impl Stage {
 
     /// The resident memory of each coordinator that was started here, bytes.
     pub(crate) fn resident_bytes(&self) -> Vec<u64> {
-        let Some(own) = &self.own else { return Vec::new() };
-        (0..NODES).filter_map(|index| memory_bytes(own.process_id(index)?, "VmRSS:")).collect()
+        self.process_ids().filter_map(|process| memory_bytes(process, "VmRSS:")).collect()
     }
 
     /// Stops what was started.

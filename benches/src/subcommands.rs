@@ -32,7 +32,8 @@ Exit codes: 0 all targets reached; 1 a target was missed; 2 the run failed.";
 /// Options of every workload, by their ids in [`Args`].
 const COMMON: &[&str] = &["machines", "seed", "json"];
 /// Options of every workload that starts a cluster.
-const CLUSTER: &[&str] = &["operations", "offer_overtime", "preset", "solver", "spread", "log", "data"];
+const CLUSTER: &[&str] =
+    &["operations", "offer_overtime", "preset", "everyday", "solver", "spread", "log", "data", "coordinator"];
 const REPLAY: &[&str] = &["demand", "effort", "breakdown_days"];
 const PROMISES: &[&str] = &[
     "conditions",
@@ -67,7 +68,11 @@ const WORKLOADS: &[Workload] = &[
         "Compare bookings with etcd, or with and without the solver",
         &["clients", "seconds"],
     ),
-    on_cluster("overload", "Measure goodput at a multiple of the peak load", &["seconds", "yielding"]),
+    on_cluster(
+        "overload",
+        "Measure goodput at a multiple of the peak load",
+        &["seconds", "yielding", "separate_cores"],
+    ),
     on_cluster("soak", "Measure memory under a long, steady load", &["seconds"]),
     on_cluster("kills", "Measure failover when the leader is killed", &[]),
     on_cluster("year", "Measure snapshots and restarts with a year's bookings", &["seconds"]),
@@ -139,7 +144,7 @@ impl Workload {
 
     fn command(&self, flags: &Command) -> Command {
         let args = flags.get_arguments().filter(|flag| self.takes(flag)).map(|flag| self.argument(flag));
-        Command::new(self.name).about(self.about).args(args)
+        Command::new(self.name).about(self.about).args_override_self(true).args(args)
     }
 
     fn argument(&self, flag: &Arg) -> Arg {

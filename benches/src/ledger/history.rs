@@ -86,6 +86,8 @@ impl History {
                 history.lend(lent_until)?;
             }
             history.work(round * AT_ONCE..bookings.min((round + 1) * AT_ONCE))?;
+            // As a leader does, so that old timelines expire.
+            history.apply(Command::Tick)?;
             while open < last.min(history.state.current_month()) {
                 history.apply(Command::Billing(Box::new(Billing::Close { month: open, early: false })))?;
                 open = open.plus(1);

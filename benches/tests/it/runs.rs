@@ -54,6 +54,15 @@ fn bookings_are_watched_quoted_and_read() {
 }
 
 #[test]
+fn everyday_orders_are_booked_among_own_orders() {
+    let results = json_of("cluster --everyday --clients 2 --seconds 2 --solver off");
+    let booked = &results["measurements"][0];
+
+    assert!(booked["count"].as_u64().unwrap() > 0);
+    assert_eq!(booked["refused"], serde_json::json!({}));
+}
+
+#[test]
 fn more_plants_report_than_one_member_may_have() {
     tells("--agents 101", "all of them applied");
 }

@@ -1,13 +1,14 @@
 //! The plants' simulated estimators, who answer every enquiry at a fixed price. They do not read drawings: their times follow
 //! from the blank's size.
 
-use crate::{drawings, names, supplies, visitor};
+use crate::{drawings, names, visitor};
 use anyhow::{Context as _, ensure};
 use millpool_cli::client::{Client, ClientError, ErrorKind};
 use millpool_cli::display::money;
 use millpool_demo::alliance::{Alliance, DAY_S};
 use millpool_demo::checks::Fault;
 use millpool_demo::cluster::Cluster;
+use millpool_demo::everyday::supplies;
 use millpool_demo::patience::eventually;
 use millpool_proto::v1::{
     self, AnswerEnquiryRequest, AskedPlant, Enquiry, EnquiryStage, Machine, MachineClass,

@@ -5,6 +5,7 @@
 //! - [`cluster`] and [`agents`] start the coordinators and the plants' agents, on free [`ports`]. Their
 //!   [`clock`] may run faster than real time.
 //! - [`setup`] registers the alliance through the public API, and [`spreadsheets`] through `millpool import`.
+//! - [`everyday`] adds own orders, overtime and price lists.
 //! - [`ledger`] records the responses that clients got, and [`checks`] compares them with the final state.
 //! - [`patience`] waits for a condition, and [`interrupt`] for Ctrl-C or SIGTERM.
 //!
@@ -15,6 +16,8 @@ pub mod alliance;
 pub mod checks;
 pub mod clock;
 pub mod cluster;
+#[doc(hidden)]
+pub mod everyday;
 pub mod interrupt;
 pub mod ledger;
 #[doc(hidden)]

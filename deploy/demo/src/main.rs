@@ -6,7 +6,7 @@
 //! |---|---|
 //! | The command line and exit codes | [`args`], [`exit`] |
 //! | Set-up, and the clock of each phase | [`stage`], [`pace`] |
-//! | Sample data | [`names`], [`drawings`], [`own`], [`overtime`], [`supplies`], [`hourly`] |
+//! | Sample data | [`names`], [`drawings`], [`hourly`] |
 //! | Simulated buyers and staff | [`market`], [`week`], [`staff`], [`estimators`] |
 //! | One order from booking to inspection | [`shaft`] |
 //! | Failover and optimisation | [`outage`], [`optimisation`], [`observe`] |
@@ -26,8 +26,6 @@ mod names;
 mod observe;
 mod optimisation;
 mod outage;
-mod overtime;
-mod own;
 mod pace;
 mod report;
 mod run;
@@ -35,7 +33,6 @@ mod screen;
 mod shaft;
 mod staff;
 mod stage;
-mod supplies;
 mod visitor;
 mod week;
 

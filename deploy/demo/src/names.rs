@@ -3,25 +3,6 @@
 use millpool_demo::alliance::BUYERS;
 use millpool_proto::v1::{Handover, MachineClass, MaterialSupply, Order, OrderDetails, OrderOptions, Site};
 
-/// The names of [`BUYERS`].
-pub(crate) const BUYER_NAMES: [&str; BUYERS.len()] = [
-    "鹬湾泵业",
-    "云鹀电驱",
-    "鹤汀医疗器械",
-    "滨鹬阀门",
-    "鹭洲新能源",
-    "雀岭农机",
-    "塍川减速机",
-    "苍鹭无人机",
-    "鹮山仪表",
-    "雉水包装机械",
-    "红隼摩托车配件",
-    "麦岭输送设备",
-    "燕崖自动化",
-    "鹗江船用设备",
-    "金鸻电动工具",
-    "鸰溪光电",
-];
 const DISTRICTS: [&str; 8] = ["九龙坡", "沙坪坝", "巴南", "北碚", "璧山", "江津", "大渡口", "南岸"];
 const STREETS: [&str; 5] = ["砺锋路", "锻云大道", "衡规路", "钧成二路", "矩方支路"];
 

@@ -3,7 +3,6 @@
 use crate::market::Tally;
 use crate::observe::Seen;
 use crate::outage::Outage;
-use crate::own;
 use comfy_table::{Cell, CellAlignment, Table, presets};
 use hdrhistogram::Histogram;
 use jiff::{Timestamp, tz::TimeZone};
@@ -11,6 +10,7 @@ use millpool_demo::alliance::{Alliance, DAY_S, TIME_ZONE};
 use millpool_demo::checks::Fault;
 use millpool_demo::checks::evidence::Evidence;
 use millpool_demo::checks::promises::Promises;
+use millpool_demo::everyday::own;
 use millpool_proto::v1::{
     Action, Booking, BookingStatus, ComparePlanResponse, Fulfilment, JobStage, OwnTotals, PlanMeasures,
     PlanSummary, Settlement, Window,

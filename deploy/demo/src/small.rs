@@ -2,7 +2,9 @@
 //! fill up within a measurement.
 
 use crate::alliance::{DAY_S, FAMILIES};
-use millpool_proto::v1::{BookRequest, MachineClass, Objective, Operation, Order, Size, Terms};
+use millpool_proto::v1::{
+    BookRequest, Handover, MachineClass, Objective, Operation, Order, OrderOptions, Size, Supplies, Terms,
+};
 use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 
 /// Classes in the shares of the fleet, in percent.
@@ -21,13 +23,21 @@ pub struct Orders {
     name: String,
     count: u64,
     operations: Option<usize>,
+    has_supplies: bool,
 }
 
 impl Orders {
     /// Orders of a buyer. `run` tells the request ids of this measurement from others'.
     pub fn new(seed: u64, number: usize, start_s: i64, run: &str) -> Self {
         let random = StdRng::seed_from_u64(seed.wrapping_mul(1_000_003).wrapping_add(number as u64));
-        Self { random, start_s, name: format!("{run}-{number}"), count: 0, operations: None }
+        Self {
+            random,
+            start_s,
+            name: format!("{run}-{number}"),
+            count: 0,
+            operations: None,
+            has_supplies: false,
+        }
     }
 
     /// The same with routes of so many operations, where that is said.
@@ -35,11 +45,20 @@ impl Orders {
         Self { operations, ..self }
     }
 
+    /// Whether every third order asks the plants for material and delivery.
+    #[doc(hidden)]
+    pub fn with_supplies(self, has_supplies: bool) -> Self {
+        Self { has_supplies, ..self }
+    }
+
     /// The next order.
     pub fn order(&mut self) -> Order {
         self.count += 1;
         let drawn = if self.random.random_range(0..10) < 3 { 2 } else { 1 };
         let route = (0..self.operations.unwrap_or(drawn)).map(|_| self.operation()).collect();
+        let is_supplied = self.has_supplies && self.count.is_multiple_of(3);
+        let delivered = OrderOptions { handover: Handover::Deliver.into(), ..Default::default() };
+
         Order {
             reference: format!("{}-{}", self.name, self.count),
             quantity: self.random.random_range(1..=5),
@@ -48,6 +67,12 @@ impl Orders {
             mass_g: 2_000,
             route,
             due_s: self.start_s + 40 * DAY_S,
+            supplies: is_supplied.then_some(Supplies {
+                material: true,
+                outside_steps: false,
+                delivery: true,
+            }),
+            options: is_supplied.then_some(delivered),
             ..Order::default()
         }
     }

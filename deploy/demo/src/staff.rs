@@ -3,7 +3,7 @@
 use crate::{names, visitor};
 use futures::future::{join_all, try_join_all};
 use millpool_cli::client::{Client, ClientError, ErrorKind};
-use millpool_demo::alliance::{Alliance, BUYERS};
+use millpool_demo::alliance::{Alliance, BUYER_NAMES, BUYERS};
 use millpool_demo::checks::Fault;
 use millpool_demo::clock::AllianceClock;
 use millpool_demo::cluster::Cluster;
@@ -33,8 +33,7 @@ pub(crate) async fn register(
         let company = Some(v1::Company { account, sites: vec![site], ..Default::default() });
         operator.put_company(v1::PutCompanyRequest { company, ..Default::default() }).await
     };
-    let buyers =
-        BUYERS.into_iter().zip(names::BUYER_NAMES).chain([(spreadsheets::BUYER, "燕鸥传动"), visitor]);
+    let buyers = BUYERS.into_iter().zip(BUYER_NAMES).chain([(spreadsheets::BUYER, "燕鸥传动"), visitor]);
     try_join_all(buyers.map(async |(id, name)| {
         let buyer = Some(v1::Buyer { id: id.into(), name: format!("重庆{name}有限公司") });
         operator.put_buyer(v1::PutBuyerRequest { buyer, ..Default::default() }).await?;

@@ -4,11 +4,10 @@ use crate::args::Args;
 use crate::market::Market;
 use crate::observe::Observer;
 use crate::optimisation::{self, WORTH_OPTIMISING};
-use crate::own::{self, Planners};
 use crate::pace::{self, NO_SEARCH, Pace, SEARCH_MS};
 use crate::screen::Screen;
 use crate::week::{Week, office_time};
-use crate::{estimators, hourly, month_end, overtime, report, shaft, staff, supplies, visitor};
+use crate::{estimators, hourly, month_end, report, shaft, staff, visitor};
 use anyhow::{Context as _, ensure};
 use millpool_cli::client::Client;
 use millpool_demo::agents::{Agents, Fate};
@@ -16,6 +15,8 @@ use millpool_demo::alliance::{Alliance, Blueprint, DAY_S, ZONE_OFFSET_S};
 use millpool_demo::checks::Fault;
 use millpool_demo::clock::wall_ms;
 use millpool_demo::cluster::{self, Cluster};
+use millpool_demo::everyday::own::{self, Planners};
+use millpool_demo::everyday::{overtime, supplies};
 use millpool_demo::ledger::Ledger;
 use millpool_demo::patience::PATIENCE;
 use millpool_demo::setup;
@@ -91,7 +92,8 @@ pub(crate) async fn set_up(
         .await
         .context("letting machines by the hour")?;
     visitor::prepare(&cluster, &milling, cluster.clock().now_s()).await.context("preparing the sign-ins")?;
-    let planners = Planners::set_up(&cluster, &alliance, &milling.member_id).await?;
+    let sign_in = async |member: &str| cluster.client(&format!("member:{member}"), 0);
+    let planners = Planners::set_up(&operator, sign_in, &alliance, &milling.member_id).await?;
     screen.say("most members have entered their own orders; the others block that time");
     let machines =
         overtime::offer(&operator, &alliance, &milling.plant_id).await.context("offering overtime")?;

@@ -4,6 +4,7 @@
 //!   answer. What got no answer is settled by repeating it.
 //! - What was refused was refused for a reason that can be right.
 //! - The plan breaks no rule, as an independent check of the exported plan says.
+//! - Every own order is still there, and starts on a free machine.
 //! - The nodes that run have equal hashes of the state, and none has panicked.
 
 use crate::load::Book;
@@ -11,6 +12,7 @@ use millpool_cli::client::Client;
 use millpool_demo::alliance::Alliance;
 use millpool_demo::checks::{Fault, agreement, evidence, logs, plan, said};
 use millpool_demo::cluster::Cluster;
+use millpool_demo::everyday::own::Planners;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
@@ -60,6 +62,7 @@ pub(crate) struct Witness<'a> {
     pub(crate) alliance: &'a Alliance,
     pub(crate) operator: &'a Client,
     pub(crate) buyers: &'a BTreeMap<String, Client>,
+    pub(crate) planners: &'a Planners,
     pub(crate) book: &'a Book,
 }
 
@@ -76,9 +79,23 @@ impl Witness<'_> {
                 .push(Fault::new("every request eventually gets a response", format!("{left} are in doubt")));
         }
         faults.extend(logs::judge(&self.cluster.logs())?);
+        faults.extend(self.own_work().await?);
+
         let mut verdict = self.look().await?;
         verdict.faults.extend(faults.iter().map(ToString::to_string));
         Ok(Verdict { in_doubt_at_first, repeated, ..verdict })
+    }
+
+    async fn own_work(&self) -> anyhow::Result<Vec<Fault>> {
+        let mut faults = Vec::new();
+        self.planners.review(self.operator, &mut faults).await?;
+
+        let entered = self.planners.first_orders();
+        let listed = self.planners.listed_orders().await?;
+        if listed != entered {
+            faults.push(Fault::new("own orders are kept", format!("{listed} of {entered} are listed")));
+        }
+        Ok(faults)
     }
 
     /// The checks that only look: bookings, plan and hashes.

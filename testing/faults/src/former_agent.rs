@@ -10,13 +10,17 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 use tokio::process::{Child, Command};
 
-/// The id of the plant, its machine and its offer, and a certificate that only this machine has.
+/// The id of the plant, and of the machine that breaks down. Each machine alone has a certificate of its name.
 const NAME: &str = "former";
+/// The machine that runs one job from before the upgrade until after it.
+const BUSY: &str = "former-busy";
 
 pub(crate) struct FormerAgent {
     program: PathBuf,
     config: PathBuf,
-    machine: v1::Machine,
+    model: v1::Machine,
+    /// The booking that runs on [`BUSY`].
+    open_booking: String,
     _process: Child,
 }
 
@@ -26,28 +30,38 @@ impl FormerAgent {
         let Some(program) = run.args.former_agent.clone() else { return Ok(None) };
         let (alliance, operator) = (&mut stage.alliance, &stage.operator);
         let plant = v1::Plant { id: NAME.into(), ..alliance.plants[0].clone() };
-        let machine = v1::Machine {
-            id: NAME.into(),
-            plant_id: NAME.into(),
-            certificates: vec![NAME.into()],
-            ..alliance.machines[0].clone()
-        };
         operator.put_plant(v1::PutPlantRequest { plant: Some(plant.clone()), ..Default::default() }).await?;
-        operator
-            .put_machine(v1::PutMachineRequest { machine: Some(machine.clone()), ..Default::default() })
-            .await?;
         alliance.plants.push(plant);
-        alliance.machines.push(machine.clone());
+
+        let model = v1::Machine { plant_id: NAME.into(), ..alliance.machines[0].clone() };
+        for id in [NAME, BUSY] {
+            let machine = v1::Machine {
+                id: id.into(),
+                name: id.into(),
+                certificates: vec![id.into()],
+                ..model.clone()
+            };
+            alliance.machines.push(machine.clone());
+            operator
+                .put_machine(v1::PutMachineRequest { machine: Some(machine), ..Default::default() })
+                .await?;
+        }
+
         let (config, data, addresses) =
             (run.folder.join("agent.toml"), run.folder.join("agent"), stage.cluster.endpoints());
         let text = format!(
             "data_dir = {data:?}\n[coordinator]\naddresses = {addresses:?}\ninsecure_dev = true\ntoken = 'agent:{NAME}'\n\
-             [[agent]]\nplant = '{NAME}'\n[[agent.machine]]\nid = '{NAME}'\nadapter = 'manual'\n"
+             [[agent]]\nplant = '{NAME}'\n[[agent.machine]]\nid = '{NAME}'\nadapter = 'manual'\n\
+             [[agent.machine]]\nid = '{BUSY}'\nadapter = 'manual'\n"
         );
         std::fs::write(&config, text)?;
         let process =
             spawn(Command::new(&program).arg("--config").arg(&config), &run.folder.join("agent.log"))?;
-        Ok(Some(FormerAgent { program, config, machine, _process: process }))
+
+        let open_booking = book(stage, &model, BUSY).await?;
+        let agent = FormerAgent { program, config, model, open_booking, _process: process };
+        agent.console(&["start", BUSY]).await?;
+        Ok(Some(agent))
     }
 
     /// A breakdown and its end reach the cluster.
@@ -57,7 +71,10 @@ impl FormerAgent {
             until(async || {
                 let request = v1::ListMachinesRequest { plant_id: NAME.into(), ..Default::default() };
                 let machines = stage.operator.list_machines(request).await?.machines;
-                ensure!(machines.iter().any(|machine| machine.down == is_down), "{words:?} did not arrive");
+                ensure!(
+                    machines.iter().any(|it| it.id == NAME && it.down == is_down),
+                    "{words:?} did not arrive"
+                );
                 Ok(())
             })
             .await?;
@@ -65,53 +82,31 @@ impl FormerAgent {
         Ok(())
     }
 
-    /// A new booking reaches the agent's dispatch list, and the agent completes it. The load stops first.
-    pub(crate) async fn completes_a_booking(&self, stage: &mut Stage) -> Result<()> {
+    /// Completes the job that has run since before the upgrade, and a new one. The load stops first.
+    pub(crate) async fn completes_bookings(&self, stage: &mut Stage) -> Result<()> {
         stage.rest().await?;
-        let start_s = stage.alliance.blueprint.start_s;
-        let day = v1::Window { start_s, end_s: start_s + 86_400 };
-        let offer =
-            v1::Offer { id: NAME.into(), machine_id: NAME.into(), windows: vec![day], ..Default::default() };
-        stage
-            .operator
-            .create_offer(v1::CreateOfferRequest { offer: Some(offer.clone()), ..Default::default() })
-            .await?;
-        stage.alliance.offers.push(offer);
-        let operation = v1::Operation {
-            class: self.machine.class,
-            setup_family: self.machine.setup_families.first().cloned().unwrap_or_default(),
-            certificates: vec![NAME.into()],
-            run_s_per_piece: 60,
-            ..Default::default()
-        };
-        let order = v1::Order {
-            reference: NAME.into(),
-            quantity: 1,
-            material: self.machine.materials[0].clone(),
-            size: self.machine.envelope,
-            mass_g: 1000,
-            due_s: day.end_s,
-            route: vec![operation],
-            ..Default::default()
-        };
-        let request = v1::BookRequest { request_id: NAME.into(), order: Some(order), ..Default::default() };
-        let buyer = stage.cluster.client(&format!("buyer:{BUYER}"), 0)?;
-        let booking = buyer.book(request.clone()).await?.booking.context("no booking")?;
-        stage.book().ledger.booked(BUYER, request, &booking);
+        let old = &self.open_booking;
+        self.finish(stage, BUSY, old).await?;
+
+        let new = book(stage, &self.model, NAME).await?;
         self.console(&["start", NAME]).await?;
-        self.console(&["finish", NAME, "--good", "1"]).await?;
+        self.finish(stage, NAME, &new).await?;
+
+        let note = format!("the previous agent ran {old} throughout the upgrade, and completed it and {new}");
+        stage.account.notes.push(note);
+        Ok(())
+    }
+
+    async fn finish(&self, stage: &Stage, machine: &str, booking_id: &str) -> Result<()> {
+        self.console(&["finish", machine, "--good", "1"]).await?;
+
         until(async || {
-            let request = v1::GetBookingRequest { booking_id: booking.id.clone(), ..Default::default() };
-            let status = buyer.get_booking(request).await?.booking.unwrap_or_default().status();
-            ensure!(status == v1::BookingStatus::Completed, "{} is {status:?}", booking.id);
+            let request = v1::GetBookingRequest { booking_id: booking_id.into(), ..Default::default() };
+            let status = stage.operator.get_booking(request).await?.booking.unwrap_or_default().status();
+            ensure!(status == v1::BookingStatus::Completed, "{booking_id} is {status:?}");
             Ok(())
         })
-        .await?;
-        stage
-            .account
-            .notes
-            .push(format!("the previous agent reported at every stage, and then completed {}", booking.id));
-        Ok(())
+        .await
     }
 
     async fn console(&self, words: &[&str]) -> Result<()> {
@@ -128,6 +123,47 @@ impl FormerAgent {
         })
         .await
     }
+}
+
+/// Lends a machine, books an order that only it can make, and returns the booking's id.
+async fn book(stage: &mut Stage, model: &v1::Machine, machine: &str) -> Result<String> {
+    let start_s = stage.alliance.blueprint.start_s;
+    let window = v1::Window { start_s, end_s: start_s + 14 * 86_400 };
+    let offer = v1::Offer {
+        id: machine.into(),
+        machine_id: machine.into(),
+        windows: vec![window],
+        ..Default::default()
+    };
+    stage
+        .operator
+        .create_offer(v1::CreateOfferRequest { offer: Some(offer.clone()), ..Default::default() })
+        .await?;
+    stage.alliance.offers.push(offer);
+
+    let operation = v1::Operation {
+        class: model.class,
+        setup_family: model.setup_families.first().cloned().unwrap_or_default(),
+        certificates: vec![machine.into()],
+        run_s_per_piece: 60,
+        ..Default::default()
+    };
+    let order = v1::Order {
+        reference: machine.into(),
+        quantity: 1,
+        material: model.materials[0].clone(),
+        size: model.envelope,
+        mass_g: 1000,
+        due_s: window.end_s,
+        route: vec![operation],
+        ..Default::default()
+    };
+
+    let request = v1::BookRequest { request_id: machine.into(), order: Some(order), ..Default::default() };
+    let buyer = stage.cluster.client(&format!("buyer:{BUYER}"), 0)?;
+    let booking = buyer.book(request.clone()).await?.booking.context("no booking")?;
+    stage.book().ledger.booked(BUYER, request, &booking);
+    Ok(booking.id)
 }
 
 async fn until(attempt: impl AsyncFn() -> Result<()>) -> Result<()> {

@@ -64,7 +64,8 @@ impl Load {
         self.stop.send_replace(false);
         let number = self.buyers.len();
         let mut orders =
-            Orders::new(self.seed, number, self.start_s, &format!("{buyer}-{}", self.book.count()));
+            Orders::new(self.seed, number, self.start_s, &format!("{buyer}-{}", self.book.count()))
+                .with_supplies(true);
         let (buyer, book, stopped) = (buyer.to_owned(), self.book.clone(), self.stop.subscribe());
         self.buyers.spawn(async move {
             let mut count = 0;

@@ -91,7 +91,7 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
     use_former_cli(run, &mut stage, NODES).await?;
     if let Some(agent) = &agent {
         agent.reports(&stage).await?;
-        agent.completes_a_booking(&mut stage).await?;
+        agent.completes_bookings(&mut stage).await?;
     }
     stage.finish().await
 }

@@ -9,6 +9,7 @@ use millpool_cli::client::{Client, ErrorKind};
 use millpool_demo::alliance::{Alliance, Blueprint};
 use millpool_demo::clock::wall_ms;
 use millpool_demo::cluster::{Cluster, NODES, Options, Security};
+use millpool_demo::everyday::{self, own::Planners};
 use millpool_demo::ledger::{Ledger, Standing};
 use millpool_demo::setup;
 use millpool_proto::v1::{
@@ -109,6 +110,7 @@ pub(crate) struct Stage {
     pub(crate) operator: Client,
     pub(crate) account: Account,
     buyers: BTreeMap<String, Client>,
+    planners: Planners,
     security: Option<Security>,
     plant: Option<Plant>,
     /// What the last fault has left, while nothing is broken.
@@ -127,6 +129,14 @@ fn operators_token(security: Option<&Security>) -> &str {
     security.map_or("operator:faults", |security| &security.operator_token)
 }
 
+async fn issue_token(operator: &Client, role: Role, name: &str) -> anyhow::Result<String> {
+    let expires_at_s = wall_ms() / 1000 + 86_400;
+    let principal = Principal { id: name.to_owned(), role: role.into(), expires_at_s, revoked: false };
+    let request = PutPrincipalRequest { principal: Some(principal), ..Default::default() };
+
+    Ok(operator.put_principal(request).await.context("creating a token")?.token)
+}
+
 impl Stage {
     /// Starts a cluster and sets the alliance up in it. Nobody books yet.
     pub(crate) async fn set_up(run: &Run, options: Options) -> anyhow::Result<Self> {
@@ -143,9 +153,19 @@ impl Stage {
             anyhow::ensure!(begun.elapsed() < UP_WITHIN, "the operator's token: {error}");
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
-        let stage = Self {
+
+        let alliance = Alliance::new(blueprint);
+        setup::create(&operator, &alliance).await.context("creating the alliance")?;
+        let sign_in = async |member: &str| match security {
+            Some(_) => cluster.client(&issue_token(&operator, Role::Member, member).await?, 0),
+            None => cluster.client(&format!("member:{member}"), 0),
+        };
+        let planners = everyday::set_up(&operator, sign_in, &alliance).await?;
+
+        Ok(Self {
             cluster,
-            alliance: Alliance::new(blueprint),
+            alliance,
+            planners,
             load: Load::new(seed, start_s),
             operator,
             account: Account::default(),
@@ -153,9 +173,7 @@ impl Stage {
             security,
             plant: run.args.plant,
             calm: None,
-        };
-        setup::create(&stage.operator, &stage.alliance).await.context("creating the alliance")?;
-        Ok(stage)
+        })
     }
 
     /// The operator, who asks this node first.
@@ -205,11 +223,7 @@ impl Stage {
         if self.security.is_none() {
             return Ok(format!("buyer:{name}"));
         }
-        let expires_at_s = wall_ms() / 1000 + 86_400;
-        let principal =
-            Principal { id: name.to_owned(), role: Role::Buyer.into(), expires_at_s, revoked: false };
-        let request = PutPrincipalRequest { principal: Some(principal), ..Default::default() };
-        Ok(self.operator.put_principal(request).await.context("creating a buyer's token")?.token)
+        issue_token(&self.operator, Role::Buyer, name).await
     }
 
     /// What the buyers were told so far.
@@ -337,6 +351,7 @@ impl Stage {
             alliance: &self.alliance,
             operator: &self.operator,
             buyers: &self.buyers,
+            planners: &self.planners,
             book: self.load.book(),
         }
     }

@@ -9,6 +9,8 @@ mod fleet;
 mod lent;
 mod orders;
 
+#[doc(hidden)]
+pub use buyers::BUYER_NAMES;
 pub use buyers::BUYERS;
 pub use orders::{Intent, Wish, wishes};
 
@@ -42,9 +44,11 @@ pub struct Blueprint {
 }
 
 impl Blueprint {
+    pub(crate) const OWN_PERMILLE: u32 = 410;
+
     /// 60 machines for two weeks, 41 % of the shift hours being the members' own work.
     pub fn demo(seed: u64, start_s: i64) -> Self {
-        Self { seed, machines: 60, start_s, days: 14, own_permille: 410 }
+        Self { seed, machines: 60, start_s, days: 14, own_permille: Self::OWN_PERMILLE }
     }
 
     /// First second that is no longer lent, seconds since the Unix epoch.

@@ -1,8 +1,8 @@
 //! The overtime that some members offer after their last shift.
 
+use crate::alliance::Alliance;
 use futures::future::try_join_all;
 use millpool_cli::client::{Client, ClientError};
-use millpool_demo::alliance::Alliance;
 use millpool_proto::v1::{CreateOfferRequest, Offer, OvertimeTerms, Shift};
 
 const LENGTH_MINUTES: u32 = 120;
@@ -10,7 +10,7 @@ const PREMIUM_BP: u32 = 5000;
 const NOTICE_S: u32 = 4 * 3600;
 
 /// Offers overtime at the visitor's plant and at every third plant, and returns the number of machines.
-pub(crate) async fn offer(
+pub async fn offer(
     operator: &Client,
     alliance: &Alliance,
     visitor_plant: &str,

@@ -1,7 +1,7 @@
 //! The members' own orders. Each lent machine gets one lot every two days, which fills the blueprint's share of its shifts.
 
-use crate::names::BUYER_NAMES;
-use millpool_demo::alliance::{Alliance, DAY_S};
+use crate::alliance::BUYER_NAMES;
+use crate::alliance::{Alliance, DAY_S};
 use millpool_proto::v1::{self, MachineClass, OwnOrder, OwnPriority, OwnStep, Shift};
 use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 use std::ops::Range;
@@ -182,7 +182,7 @@ fn assembly(lot: &OwnOrder, earlier: String, part: &str) -> OwnOrder {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use millpool_demo::alliance::Blueprint;
+    use crate::alliance::Blueprint;
     use std::collections::BTreeSet;
 
     #[test]

@@ -2,14 +2,13 @@
 
 mod orders;
 
+use crate::alliance::{Alliance, DAY_S};
+use crate::checks::Fault;
+use crate::clock::AllianceClock;
+use crate::patience::PATIENCE;
 use anyhow::{Context as _, ensure};
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use millpool_cli::client::{Client, ClientError, ErrorKind};
-use millpool_demo::alliance::{Alliance, DAY_S};
-use millpool_demo::checks::Fault;
-use millpool_demo::clock::AllianceClock;
-use millpool_demo::cluster::Cluster;
-use millpool_demo::patience::PATIENCE;
 use millpool_proto::v1::{self, MachineClass};
 use orders::{Shop, Style};
 use std::time::{Duration, Instant};
@@ -33,7 +32,7 @@ fn planning_plants(alliance: &Alliance) -> impl Iterator<Item = &v1::Plant> {
 }
 
 /// The alliance without those plants' blocks.
-pub(crate) fn without_blocks(mut alliance: Alliance) -> Alliance {
+pub fn without_blocks(mut alliance: Alliance) -> Alliance {
     let plants: Vec<String> = planning_plants(&alliance).map(|plant| plant.id.clone()).collect();
     for (machine, offer) in alliance.machines.iter().zip(&mut alliance.offers) {
         offer.except.retain(|_| !plants.contains(&machine.plant_id));
@@ -42,7 +41,7 @@ pub(crate) fn without_blocks(mut alliance: Alliance) -> Alliance {
 }
 
 /// The id of a member's buyer account.
-pub(crate) fn buyer_of(member: &str) -> String {
+pub fn buyer_of(member: &str) -> String {
     format!("{member}-purchasing")
 }
 
@@ -54,39 +53,40 @@ struct Planner {
 }
 
 /// The simulated planners of all those plants.
-pub(crate) struct Planners {
+pub struct Planners {
     alliance: Alliance,
     planners: Vec<Planner>,
     /// Orders that were entered after the start.
     added: usize,
     /// The first top-up that was refused for good. A visitor can cause that, for example by deleting a group.
-    pub(crate) refusal: Option<Fault>,
+    pub refusal: Option<Fault>,
 }
 
 /// The own work of all plants that plan it.
 #[derive(Default)]
-pub(crate) struct Summary {
-    pub(crate) plants: usize,
-    pub(crate) added: usize,
-    pub(crate) totals: v1::OwnTotals,
+pub struct Summary {
+    pub plants: usize,
+    pub added: usize,
+    pub totals: v1::OwnTotals,
     /// The next seven days of their machines, as the operator sees them.
-    pub(crate) load: v1::WeekLoad,
+    pub load: v1::WeekLoad,
 }
 
 impl Planners {
-    /// Enters each plant's settings and first orders.
-    pub(crate) async fn set_up(
-        cluster: &Cluster,
+    /// Enters each plant's settings and first orders. `sign_in` returns a member's client.
+    pub async fn set_up(
+        operator: &Client,
+        sign_in: impl AsyncFn(&str) -> anyhow::Result<Client>,
         alliance: &Alliance,
         visitor_member: &str,
     ) -> anyhow::Result<Self> {
-        let (operator, entered_until_s) =
-            (cluster.client("operator:demo", 0)?, alliance.blueprint.start_s + NOTICE_S);
+        let entered_until_s = alliance.blueprint.start_s + NOTICE_S;
         let planners = planning_plants(alliance).enumerate().map(async |(n, plant)| {
             let member_id = plant.member_id.clone();
             let style = if member_id == visitor_member { Style::Routes } else { STYLES[n % STYLES.len()] };
-            let (shop, client) =
-                (Shop { plant: plant.clone(), style }, cluster.client(&format!("member:{member_id}"), n)?);
+            let shop = Shop { plant: plant.clone(), style };
+            let client = sign_in(&member_id).await?;
+
             if style == Style::Routes {
                 operator
                     .link_company(v1::LinkCompanyRequest {
@@ -112,7 +112,7 @@ impl Planners {
     }
 
     /// Enters new orders as they become known, until `stop` is set.
-    pub(crate) async fn top_up(mut self, clock: AllianceClock, stop: watch::Receiver<bool>) -> Self {
+    pub async fn top_up(mut self, clock: AllianceClock, stop: watch::Receiver<bool>) -> Self {
         for turn in (0..self.planners.len()).cycle() {
             tokio::time::sleep(PAUSE).await;
             if *stop.borrow() {
@@ -137,12 +137,24 @@ impl Planners {
         self
     }
 
+    /// The number of orders that have been entered at the start.
+    pub fn first_orders(&self) -> usize {
+        let until_s = self.alliance.blueprint.start_s + NOTICE_S;
+        self.planners.iter().map(|it| it.shop.first_change(&self.alliance, until_s).orders.len()).sum()
+    }
+
+    /// The number of orders that the plants list now, without those that were reported as done.
+    pub async fn listed_orders(&self) -> Result<usize, ClientError> {
+        let mut count = 0;
+        for planner in &self.planners {
+            let request = v1::ListOwnOrdersRequest { includes_assumed_done: true, ..Default::default() };
+            count += planner.client.list_own_orders(request).await?.total as usize;
+        }
+        Ok(count)
+    }
+
     /// Reads and checks every plant's board, and the operator's view of the load.
-    pub(crate) async fn review(
-        &self,
-        operator: &Client,
-        faults: &mut Vec<Fault>,
-    ) -> Result<Summary, ClientError> {
+    pub async fn review(&self, operator: &Client, faults: &mut Vec<Fault>) -> Result<Summary, ClientError> {
         let mut summary = Summary { plants: self.planners.len(), added: self.added, ..Summary::default() };
         for Planner { shop, client, .. } in &self.planners {
             let request =

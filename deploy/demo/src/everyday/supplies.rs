@@ -1,8 +1,8 @@
 //! The plants' price lists for material, outside steps and delivery. The prices are invented.
 
+use crate::alliance::Alliance;
 use futures::future::try_join_all;
 use millpool_cli::client::{Client, ClientError};
-use millpool_demo::alliance::Alliance;
 use millpool_proto::v1::{PriceList, PutPriceListRequest, Supplies, SupplyRate};
 
 /// A name, fen per kilogram, fen per piece, the minimum in fen, and the lead time in days.
@@ -33,7 +33,7 @@ const OUTSIDE_STEPS: [Row; 5] = [
 const DELIVERY: Row = ("重庆主城区", 50, 0, 6000, 0);
 
 /// Gives a price list to the visitor's plant and to two plants in three, and returns their number.
-pub(crate) async fn offer(
+pub async fn offer(
     operator: &Client,
     alliance: &Alliance,
     visitor_plant: &str,
@@ -52,7 +52,7 @@ pub(crate) async fn offer(
 }
 
 /// The rates that a plant states in an answer, for the supplies that its list lacks.
-pub(crate) fn unlisted_rates(unlisted: Supplies) -> PriceList {
+pub fn unlisted_rates(unlisted: Supplies) -> PriceList {
     let material = SupplyRate { fen_per_kg: 3200, minimum_fen: 8000, lead_days: 2, ..Default::default() };
     let usual = price_list(100);
 
