@@ -453,6 +453,11 @@ impl State {
         self.has_plant_times(order, plant)
     }
 
+    /// The buyers for which an order can be a repeat.
+    pub(crate) fn ask_part_owners(&self, order: &Order) -> impl Iterator<Item = &PrincipalId> {
+        self.parts.owners_of(order)
+    }
+
     /// Whether an order is delivered to another address than a plant has fixed its price for.
     pub(crate) fn ask_goes_elsewhere(&self, order: &Order, plant: &PlantId) -> bool {
         self.goes_elsewhere(order, plant)

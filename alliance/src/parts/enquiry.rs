@@ -60,7 +60,7 @@ pub struct Enquiry {
     pub is_closed: bool,
     /// The booking of one of its answers.
     pub booking: Option<BookingId>,
-    /// When the time to answer ends, it expires, or it is purged.
+    /// When the time to answer ends, it or its last answer expires, or it is purged.
     pub next_timeout: i64,
 }
 

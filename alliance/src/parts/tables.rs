@@ -3,9 +3,11 @@
 use super::enquiry::Enquiry;
 use super::library::{Key, Part};
 use crate::base::declare::tables;
+use crate::base::encoding::checksum;
 use crate::base::id::{BookingId, PrincipalId};
 use crate::base::table::Index;
 use crate::ledger::Account;
+use crate::orders::order::Order;
 use std::sync::Arc;
 
 tables! {
@@ -23,6 +25,8 @@ tables! {
         sizes: Index<PrincipalId, usize>,
         /// The parts that follow a booking, oldest first within a library.
         unsaved: Index<(PrincipalId, BookingId, Key)>,
+        /// The buyers that have a part, by its [`likeness`].
+        owners: Index<(u64, PrincipalId)>,
         /// Each party's enquiries, oldest first.
         parties: Index<(Account, i64, String)>,
         timeouts: Index<(i64, String)>,
@@ -35,7 +39,19 @@ fn parties(enquiry: &Enquiry) -> impl Iterator<Item = (Account, i64, String)> {
     all.map(move |account| (account, enquiry.asked_at, enquiry.id.clone()))
 }
 
+/// A hash of a part's number, revision and blank.
+fn likeness(order: &Order) -> u64 {
+    checksum(&(order.part_name(), order.size))
+}
+
 impl Tables {
+    /// The buyers whose libraries have a part like this order's.
+    pub(crate) fn owners_of(&self, order: &Order) -> impl Iterator<Item = &PrincipalId> {
+        let hash = likeness(order);
+        let later = self.owners.range((hash, PrincipalId::trusted(""))..);
+        later.take_while(move |(other, _)| *other == hash).map(|(_, buyer)| buyer)
+    }
+
     pub(super) fn size_of(&self, buyer: &PrincipalId) -> usize {
         self.sizes.get(buyer).copied().unwrap_or(0)
     }
@@ -48,6 +64,7 @@ impl Tables {
         if let Some(booking) = part.follows {
             self.unsaved.add((part.buyer.clone(), booking, key.clone()));
         }
+        self.owners.add((likeness(&part.order), part.buyer.clone()));
         self.library.put(key, part);
     }
 
@@ -60,6 +77,7 @@ impl Tables {
         if let Some(booking) = part.follows {
             self.unsaved.take(&(part.buyer.clone(), booking, key.clone()));
         }
+        self.owners.take(&(likeness(&part.order), part.buyer.clone()));
         Some(part)
     }
 

@@ -116,7 +116,7 @@ impl State {
     /// What a payer owes of that since it has left; None if nothing, or if the delivery carries nothing.
     pub(super) fn shortfall_fen(&self, payer: BookingId, delivery: &SharedDelivery) -> Option<i64> {
         self.carried_lots(delivery).next()?;
-        if self.carried_lots(delivery).any(|lot| lot.id.whole() == payer) {
+        if self.carried_lots(delivery).any(|lot| lot.id == payer) {
             return None;
         }
 

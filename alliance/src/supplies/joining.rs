@@ -1,7 +1,8 @@
 //! Joining and leaving shared deliveries.
 //!
 //! Orders share one if they have the same buyer, reference and address, end at the same plant, and are promised for the same day.
-//! It is due at the earliest of their promises, so the plan must have all of them ready for that.
+//! It is due at the earliest of their promises, so the plan must have all of them ready for that. Sub-lots can also join
+//! their order's first lot.
 
 use super::types::{PricedSupplies, SupplyRate};
 use crate::base::id::BookingId;
@@ -70,12 +71,14 @@ impl State {
         // The first lot comes last, because it also pays for the deliveries that no lot has rejoined.
         for lot in lots.iter().rev() {
             let lone_fen = self.lone_delivery_fen(lot);
-            let joined = self.delivery_for(lot, by).filter(|it| it.payer == id || it.fen < lone_fen);
+            let pays_for_sub_lots = self.delivery_payer(lot) == Some(lot.id);
+            let is_worthwhile = |it: &Joined| (it.payer == id && it.index.is_some()) || it.fen < lone_fen;
+            let joined = self.delivery_for(lot, by).filter(|it| !pays_for_sub_lots && is_worthwhile(it));
             if joined.is_none() && !has_shared {
                 continue;
             }
 
-            let fen = joined.as_ref().filter(|it| it.payer != id).map_or(lone_fen, |it| it.fen);
+            let fen = joined.as_ref().filter(|it| it.payer != lot.id).map_or(lone_fen, |it| it.fen);
             if let Some(joined) = joined {
                 self.join_delivery(id, joined);
             }
@@ -154,15 +157,16 @@ impl State {
         let plant =
             self.delivering_plant(lot).filter(|_| self.may_share_delivery(&lot.order, Some(lot.id)))?;
         let goes_along = |other: &&Arc<Booking>| {
-            other.id != lot.id.whole()
+            other.id != lot.id
                 && other.buyer == lot.buyer
                 && has_same_destination(&other.order, &lot.order)
                 && self.is_same_day(other.promise.by, by)
                 && self.delivering_plant(other) == Some(plant)
-                && self.has_lines(other.id)
         };
 
         self.bookings_by_reference(&lot.order.reference)
+            .filter(|other| other.id != lot.id.whole() && self.has_lines(other.id))
+            .chain(self.bookings().get(&lot.id.whole()))
             .filter(goes_along)
             .find_map(|other| self.joined_with(other, lot, by))
     }

@@ -349,8 +349,9 @@ async fn show(id: &str, client: &Client, context: &mut Context<'_>) -> Result<()
 
 async fn list(limit: LimitArgs, client: &Client, context: &mut Context<'_>) -> Result<(), Failure> {
     let (header, enquiries, next_page_token) = gather(limit, async |page| {
-        let page =
-            client.list_enquiries(v1::ListEnquiriesRequest { page: Some(page), consistency: None }).await?;
+        let page = client
+            .list_enquiries(v1::ListEnquiriesRequest { page: Some(page), ..Default::default() })
+            .await?;
         Ok((page.header, page.enquiries, page.next_page_token))
     })
     .await?;

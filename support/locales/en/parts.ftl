@@ -27,3 +27,4 @@ table-from-library = the route, the files, and any missing stock, contact, addre
 term-column-part-revision = part revision
 term-import-rule-price-unit = Unit of the price
 field-part = Part number
+event-enquiry-expired = Answers to your enquiry have expired; ask again if you still need the parts

@@ -27,3 +27,4 @@ table-from-library = 工艺路线、图纸，以及未填写的毛坯、联系�
 term-column-part-revision = 零件版本
 term-import-rule-price-unit = 计价单位
 field-part = 图号
+event-enquiry-expired = 工厂的报价已过期；如仍需采购，请重新询价

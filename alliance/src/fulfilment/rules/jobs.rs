@@ -164,11 +164,20 @@ impl State {
 
     /// Whether a job is paid by use for a part that its plant last made at a fixed price. The minutes alone may not cover its cost.
     fn repeats_fixed_price(&self, part: u64, job: &Job) -> bool {
-        let key = |number| (part, job.plant.clone(), BookingId::numbered(number));
-        let is_fixed = |lot| self.fixed_prices(lot).iter().any(|price| price.plant == job.plant);
-        let last = self.fulfilment.finished_parts.range(key(0)..key(u64::MAX)).next_back();
+        self.last_made_at_fixed_price(part, &job.plant).is_some_and(|id| id != job.lot.whole())
+            && !self.is_price_fixed_at(job.lot, &job.plant)
+    }
 
-        last.is_some_and(|(_, _, id)| *id != job.lot.whole() && is_fixed(*id)) && !is_fixed(job.lot)
+    /// A plant's last booking of a part, if that had a fixed price.
+    pub(super) fn last_made_at_fixed_price(&self, part: u64, plant: &PlantId) -> Option<BookingId> {
+        let key = |number| (part, plant.clone(), BookingId::numbered(number));
+        let (_, _, id) = self.fulfilment.finished_parts.range(key(0)..key(u64::MAX)).next_back()?;
+
+        self.is_price_fixed_at(*id, plant).then_some(*id)
+    }
+
+    fn is_price_fixed_at(&self, lot: BookingId, plant: &PlantId) -> bool {
+        self.fixed_prices(lot).iter().any(|price| price.plant == *plant)
     }
 
     /// Offers a job, and applies the plant's standing rule.

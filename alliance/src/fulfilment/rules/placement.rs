@@ -1,5 +1,6 @@
 //! Where and when the plan may put a job.
 
+use super::reconcile::part_hash;
 use super::*;
 use crate::base::encoding::checksum;
 use crate::base::id::{MemberId, PrincipalId};
@@ -133,8 +134,20 @@ impl State {
         let is_by_rule = !self.companies().is_empty()
             && !self.ask_has_plant_times(order, &machine.plant)
             && self.reviews(&machine.plant, pay_fen, || true);
-        (is_by_rule || self.ask_may_have_short_times(order))
-            .then(|| self.working_after(Some(&machine.plant), self.now, rules.review_s))
+        (is_by_rule
+            || self.ask_may_have_short_times(order)
+            || self.departs_from_fixed_price(order, &machine.plant))
+        .then(|| self.working_after(Some(&machine.plant), self.now, rules.review_s))
+    }
+
+    /// Whether an order goes to another address than a plant has priced, or repeats by use what it made at a fixed price.
+    fn departs_from_fixed_price(&self, order: &Order, plant: &PlantId) -> bool {
+        if self.ask_has_plant_times(order, plant) {
+            return self.ask_goes_elsewhere(order, plant);
+        }
+
+        let was_fixed = |buyer| self.last_made_at_fixed_price(part_hash(buyer, order), plant).is_some();
+        order.details.is_some() && self.ask_part_owners(order).any(was_fixed)
     }
 
     /// When an order's material is ready for its first operation if the buyer can send it from `from` on.

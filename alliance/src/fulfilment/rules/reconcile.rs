@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::base::encoding::checksum;
+use crate::base::id::PrincipalId;
 use crate::command::Command;
 use crate::ledger::{AccountingCommand, Billing, Resolution, RulingReversal};
 use std::collections::BTreeSet;
@@ -26,6 +27,15 @@ fn trim<T>(items: &mut Vec<T>, most: usize, counts: impl Fn(&T) -> bool) {
 /// Drops the oldest of the received transfers that `is_history` accepts, beyond the limit for a lot.
 pub(super) fn trim_transfers(t: &mut Traveller, is_history: impl Fn(&Transfer) -> bool) {
     trim(&mut t.transfers, RECEIVED_PER_LOT_MAX, is_history);
+}
+
+/// Equal for a buyer's orders of the same part.
+pub(super) fn part_hash(buyer: &PrincipalId, order: &Order) -> u64 {
+    let (part, drawings) = order
+        .details
+        .as_ref()
+        .map_or(("", &[][..]), |details| (details.part.as_str(), &details.drawings[..]));
+    checksum(&((buyer, part, drawings), &order.material, order.size))
 }
 
 impl State {
@@ -156,12 +166,9 @@ impl State {
     }
 
     fn follow_order(&self, t: &mut Traveller, order: &Order) {
-        let (part, drawings) = order
-            .details
-            .as_ref()
-            .map_or(("", &[][..]), |details| (details.part.as_str(), &details.drawings[..]));
+        let drawings = order.details.as_ref().map_or(&[][..], |details| &details.drawings[..]);
         t.reference.clone_from(&order.reference);
-        t.part = checksum(&((&t.buyer, part, drawings), &order.material, order.size));
+        t.part = part_hash(&t.buyer, order);
         if t.revisions.last().map_or(&[][..], |revision| &revision.drawings) != drawings {
             let number = t.drawing_revision() + 1;
             t.revisions.push(DrawingRevision { number, at: self.now, drawings: drawings.to_vec() });

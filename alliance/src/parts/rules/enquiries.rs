@@ -49,6 +49,15 @@ pub(super) fn closed() -> Refusal {
     )
 }
 
+impl Enquiry {
+    /// Whether its time ended before it was booked or withdrawn.
+    #[doc(hidden)]
+    pub fn has_run_out(&self, now: i64) -> bool {
+        let open_until = if self.is_closed { self.next_timeout - KEPT_S } else { now };
+        self.booking.is_none() && open_until >= self.valid_until()
+    }
+}
+
 impl State {
     /// The enquiry with this id.
     pub fn enquiry(&self, id: &str) -> Option<&Arc<Enquiry>> {
@@ -303,6 +312,11 @@ impl State {
         let due = self.parts.timeouts.keys().take_while(|(at, _)| *at <= self.now).take(EXPIRED_MAX);
         let due: Vec<Enquiry> = due.filter_map(|(_, id)| Some(Enquiry::clone(self.enquiry(id)?))).collect();
         for mut enquiry in due {
+            let expiry = self.last_expiry(&enquiry).filter(|_| self.format >= Format::V19);
+            if expiry.is_some_and(|at| at <= self.now && !has_reported_expiry(&enquiry, at)) {
+                self.alert_of_expiry(&enquiry);
+            }
+
             if enquiry.is_open(self.now) {
                 for plant in end_answering(&mut enquiry) {
                     let summary = msg!(
@@ -318,7 +332,9 @@ impl State {
                         "",
                     );
                 }
-                self.parts.put_enquiry(Arc::new(Enquiry { next_timeout: enquiry.valid_until(), ..enquiry }));
+
+                let next_timeout = expiry.filter(|at| *at > self.now).unwrap_or(enquiry.valid_until());
+                self.parts.put_enquiry(Arc::new(Enquiry { next_timeout, ..enquiry }));
             } else if !enquiry.is_closed {
                 self.close_enquiry(enquiry);
             } else if enquiry.booking.is_some_and(|id| self.lots(&id).iter().any(|lot| lot.is_open())) {
@@ -327,6 +343,39 @@ impl State {
                 self.parts.purge_enquiry(&enquiry);
                 self.forget_offered_prices(&enquiry.id);
             }
+        }
+    }
+
+    /// When the last of an enquiry's unbooked answers expires; None if it has none.
+    #[doc(hidden)]
+    pub fn last_expiry(&self, enquiry: &Enquiry) -> Option<i64> {
+        let answered = enquiry.plants.iter().filter(|asked| asked.stage == EnquiryStage::Answered);
+        answered.map(|asked| self.answer_valid_until(enquiry, &asked.plant)).max()
+    }
+
+    /// People hear of it once a day for all parts that were sent together.
+    fn alert_of_expiry(&mut self, enquiry: &Enquiry) {
+        let summary = msg!(
+            "event-enquiry-expired",
+            "Answers to your enquiry have expired; ask again if you still need the parts"
+        );
+        let buyer = Account::Buyer(enquiry.buyer.clone());
+        let fill = |alert: &mut Alert| {
+            alert.enquiry.clone_from(&enquiry.id);
+            alert.reference.clone_from(&enquiry.order.reference);
+        };
+
+        let own_expiry = self.last_expiry(enquiry).unwrap_or(self.now);
+        let is_known = self
+            .sent_with(enquiry)
+            .filter(|other| !other.is_closed || other.has_run_out(self.now))
+            .filter_map(|other| self.last_expiry(other).filter(|at| has_reported_expiry(other, *at)))
+            .any(|at| own_expiry - at < DAY_S);
+
+        if is_known {
+            self.alert_programs(&buyer, &summary, fill);
+        } else {
+            self.alert(&buyer, &summary, fill);
         }
     }
 
@@ -368,6 +417,11 @@ impl State {
                 other.id != enquiry.id && !reference.is_empty() && other.order.reference == *reference
             })
     }
+}
+
+/// Whether the timeout for an expiry `at` this time is past. It waits for as long as plants can renew their answers.
+fn has_reported_expiry(enquiry: &Enquiry, at: i64) -> bool {
+    enquiry.is_closed || enquiry.next_timeout > at.max(enquiry.answer_by)
 }
 
 /// Whether `other` has taken the step at this plant that `enquiry` is taking.

@@ -1,6 +1,8 @@
 //! Asking plants for times.
 
 use super::shop::*;
+use millpool_alliance::agreement::Priced;
+use millpool_alliance::documents::Extension;
 use millpool_alliance::parts::{EnquiryStage, NewEnquiry, PartCommand, PlantAnswer};
 use millpool_alliance::registry::MachineClass;
 
@@ -125,8 +127,7 @@ fn plants_answers_and_open_enquiries_are_limited() {
 }
 
 /// The buyer and plant a get their alerts by email.
-fn with_email() -> Shop {
-    let mut shop = Shop::new();
+fn with_email(mut shop: Shop) -> Shop {
     for name in ["bo", "a"] {
         let (secret, language, last_error) = Default::default();
         let channel = Channel {
@@ -145,7 +146,7 @@ fn with_email() -> Shop {
 
 #[test]
 fn people_hear_once_of_the_parts_that_were_sent_together() {
-    let mut shop = with_email();
+    let mut shop = with_email(Shop::new());
     for id in ["q1", "q2", "q3"] {
         ask(&mut shop, id, &["a"]).unwrap();
     }
@@ -168,7 +169,7 @@ fn people_hear_once_of_the_parts_that_were_sent_together() {
 
 #[test]
 fn both_sides_are_alerted() {
-    let mut shop = with_email();
+    let mut shop = with_email(Shop::new());
     ask(&mut shop, "q1", &["a", "b"]).unwrap();
     respond(&mut shop, "a", "a", Some(shaft(1)), 0).unwrap();
     shop.until(MONDAY + 16 * DAY);
@@ -181,7 +182,31 @@ fn both_sides_are_alerted() {
             .collect()
     };
     assert_eq!(alerts("a"), ["event-enquiry-asked", "event-enquiry-closed"]);
-    assert_eq!(alerts("bo"), ["event-enquiry-answered", "event-enquiry-unanswered"]);
+    assert_eq!(alerts("bo"), ["event-enquiry-answered", "event-enquiry-unanswered", "event-enquiry-expired"]);
+}
+
+#[test]
+fn the_buyer_hears_once_when_the_answers_of_a_purchase_expire() {
+    let mut shop = with_email(super::fair::fair(Default::default()));
+    for id in ["q1", "q2"] {
+        ask(&mut shop, id, &["a"]).unwrap();
+        let answer = PlantAnswer {
+            enquiry: id.into(),
+            plant: PlantId::trusted("a"),
+            work: Some(shaft(1).into()),
+            one_off_fen: 0,
+            text: String::new(),
+        };
+        let command = Command::Parts(PartCommand::Answer(answer).into());
+        let priced = Priced { command, fen_per_piece: 500, rates: Default::default(), valid_days: 5 };
+        shop.run("a", Command::carrying(Extension::Priced(priced.into()))).unwrap();
+    }
+
+    for (days, count) in [(4, 0), (6, 1), (20, 1)] {
+        shop.until(MONDAY + days * DAY);
+        let alerts = shop.alliance.state.alerts_after(&account("bo"), 0);
+        assert_eq!(alerts.filter(|it| it.summary.id() == "event-enquiry-expired").count(), count, "{days}");
+    }
 }
 
 #[test]

@@ -31,8 +31,14 @@ impl Search {
     }
 
     fn plan_alternatives(&self, items: Vec<Item>, dates: BasketDates) -> ListPlan {
-        let mut plan = Trial::new(self).each_alone(items);
-        for planned in plan.planned.iter_mut().filter(|_| dates == BasketDates::Quoted) {
+        let trial = Trial::new(self);
+        if dates == BasketDates::Flexible {
+            return trial.each_alone(items);
+        }
+
+        let flexible = trial.rows_quoted_for_due_date(&items);
+        let mut plan = trial.each_alone(items);
+        for planned in plan.planned.iter_mut().filter(|it| !flexible.contains(&it.item.row)) {
             planned.promised_by = quoted_promise(self.state.view(), planned);
             planned.way.promised_by = planned.promised_by;
         }

@@ -13,6 +13,7 @@ use millpool_alliance::program::Sha256;
 use millpool_alliance::registry::Role;
 use millpool_alliance::{Caller, Order, PlantId, PrincipalId, Refusal, State};
 use millpool_proto::v1;
+use std::collections::BTreeSet;
 
 /// An enquiry's id starts with this, and no booking's does.
 pub(super) const ID_PREFIX: char = 'q';
@@ -89,8 +90,24 @@ impl<'a> View<'a> {
         ends.filter(|until| *until > self.state.now()).max().unwrap_or(self.enquiry.valid_until())
     }
 
+    /// Whether an answer can be booked, or may still come.
+    fn is_live(&self) -> bool {
+        self.answers() > 0 || self.awaits_plant()
+    }
+
+    fn has_expired(&self) -> bool {
+        !self.is_live() && self.plants.iter().any(|asked| asked.stage == EnquiryStage::Answered)
+    }
+
+    /// The row of a purchase and the quantity that it is for.
+    fn question(&self) -> Option<(&'a str, i64)> {
+        let order = &self.enquiry.order;
+        let line = order.details.as_ref()?.line.as_str();
+        (millpool_proto::own_line(line) != line).then_some((line, order.quantity))
+    }
+
     /// A purchase's number can change between two enquiries, but its id cannot.
-    fn group_id(&self) -> String {
+    pub(super) fn group_id(&self) -> String {
         let Enquiry { id, buyer, order, .. } = self.enquiry;
         let line = order.details.as_ref().map_or("", |details| &details.line);
         let name = match line.split_once('/') {
@@ -145,8 +162,13 @@ impl<'a> View<'a> {
                 .sum()
         };
         let terms = asked.order.as_ref().and(self.state.offer_terms(&self.enquiry.id, &asked.plant));
+        let last_supplies =
+            order.and_then(|order| self.state.listed_supplies(order, order.route.len() - 1, &asked.plant));
+        let vat_rate = self.state.member_vat_rate(&asked.member, self.state.open_month());
 
         v1::AskedPlant {
+            delivery_fen: lowest.and(last_supplies).map_or(0, |supplies| supplies.delivery_fen),
+            lacks_vat_rate: !self.is_buyer && vat_rate.is_none(),
             valid_until_s: self.valid_until(asked),
             firm_from_s: terms.map_or(0, |terms| terms.firm_from),
             prices: terms.filter(|_| !self.is_buyer).map(|terms| terms.rates.wire()),
@@ -189,7 +211,10 @@ impl<'a> View<'a> {
             (is_buyer || asked.takes_part()) && plant.is_none_or(|plant| *plant == asked.plant)
         });
         let is_choosing = is_buyer == self.is_own_turn();
-        (enquiry.is_open(self.state.now()) && !self.plants.is_empty()).then(|| v1::EnquiryTodo {
+        let has_expired = self.has_expired();
+
+        (!self.plants.is_empty() && (is_buyer || !has_expired)).then(|| v1::EnquiryTodo {
+            has_expired,
             enquiry_id: enquiry.id.clone(),
             group_id: self.group_id(),
             is_waiting: !self.is_own_turn(),
@@ -220,8 +245,14 @@ pub(super) fn unlisted(state: &State, order: &Order, plant: &PlantId) -> Option<
 
 /// The enquiries on the caller's to-do list: its own turn first, then by time.
 pub(super) fn todos(state: &State, caller: &Caller, plant: Option<&PlantId>) -> Vec<v1::EnquiryTodo> {
-    let mut lines: Vec<_> =
-        View::all(state, caller).into_iter().filter_map(|view| view.todo(plant)).collect();
+    let mut open = View::all(state, caller);
+    open.retain(|view| view.enquiry.is_open(state.now()));
+
+    // A row that went to further plants needs nothing while one of its enquiries is live.
+    let live: BTreeSet<_> = open.iter().filter(|view| view.is_live()).filter_map(View::question).collect();
+    open.retain(|view| view.is_live() || view.question().is_none_or(|question| !live.contains(&question)));
+
+    let mut lines: Vec<_> = open.into_iter().filter_map(|view| view.todo(plant)).collect();
     lines.sort_by_key(|line| (line.is_waiting, line.due_s));
     lines
 }

@@ -67,3 +67,18 @@ async fn a_quotation_follows_its_rows_and_no_other_call_books_them_again() {
         v1::BookRequest { request_id: fresh(), order: purchase.rows.remove(0).order, ..Default::default() };
     assert_eq!(refusal(shop.buyer().booking().book(again).await), "ALREADY_EXISTS order.details.line");
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_date_for_another_address_leaves_time_for_the_review() {
+    let shop = Shop::start(1).await;
+    let id = shop.create(vec![delivered(1)]).await.id;
+    let mut purchase = shop.ask(&id, &[]).await;
+    shop.answer(answer(&purchase.rows[0], 10, "p-1", 5000)).await.unwrap();
+
+    purchase.rows[0].order.as_mut().unwrap().details.as_mut().unwrap().delivery_address = "南门".into();
+    shop.save(&purchase).await.unwrap();
+    let request = shop.offers(&id, vec![]).await;
+    let start_s = request.offers[0].option.as_ref().unwrap().assignments[0].start_s;
+
+    assert!(start_s >= purchase.updated_at_s + 4 * 3600, "the preset allows four working hours");
+}

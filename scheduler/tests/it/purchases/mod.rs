@@ -3,6 +3,7 @@
 mod changes;
 mod choice;
 mod shop;
+mod shown;
 
 use crate::harness::*;
 use crate::quotations::refusal;

@@ -55,7 +55,12 @@ impl Shop {
     }
 
     fn parts_leg(&self) -> Transfer {
-        self.t().transfers.iter().rfind(|leg| leg.cargo == Cargo::Parts).unwrap().clone()
+        self.t()
+            .transfers
+            .iter()
+            .rfind(|leg| leg.cargo == Cargo::Parts && leg.lot == self.id)
+            .unwrap()
+            .clone()
     }
 
     fn send_parts(&mut self) {
@@ -78,6 +83,34 @@ fn a_purchase_pays_one_minimum_at_a_plant() {
     shop.on(first()).deliver();
     shop.on(second()).deliver();
     assert_eq!(shop.fen(["bo", "a"]), [21_200; 2]);
+}
+
+#[test]
+fn sub_lots_pay_one_minimum_and_each_trip_is_paid_if_one_moves() {
+    let ids = [first(), first().with_lot(1)];
+    for (moved, pay) in
+        [(None, [27_200, 0]), (Some(ids[0]), [15_000, 12_000]), (Some(ids[1]), [15_000, 12_000])]
+    {
+        let mut shop = empty();
+        let order = Order { quantity: 40, machines_max: 2, ..line() }.into();
+        let lots = [9, 11].into_iter().flat_map(|hour| one_lot(20, &[("c", tuesday(hour))]).lots).collect();
+        let change = Change::Book { buyer: who("bo").id, order, terms: Terms::default(), hold_s: 0 };
+        shop.run("bo", Command::Arrange { change, layout: Layout { lots, ..Layout::default() } }).unwrap();
+        assert_eq!(shop.on(first()).signed_fen(), 27_200);
+
+        if let Some(id) = moved {
+            let (_, start, _) = shop.alliance.place(&id, 0).unwrap();
+            let job = shop.t().job_of(id, 0).unwrap().id;
+            shop.act("c", Action::DeclineJob, job, |_| ()).unwrap();
+            shop.on(id).replan(PlanKind::Repair, "a", start).unwrap();
+        }
+        for id in ids {
+            shop.on(id).deliver();
+        }
+
+        assert_eq!(shop.fen(["c", "a"]), pay, "{moved:?}");
+        assert!(shop.fen(["bo"])[0] <= 27_200, "{moved:?}");
+    }
 }
 
 #[test]
@@ -115,6 +148,33 @@ fn rising_minimums_cost_the_highest_once() {
 
     shop.on(first()).cancel("bo").unwrap();
     assert_eq!(shop.fen(["bo", "a"]), [4000; 2]);
+}
+
+#[test]
+fn a_raised_minimum_goes_with_the_only_order_that_has_it() {
+    let mut shop = empty();
+    shop.book(line(), &[("a", tuesday(9))]);
+    shop.list("a", 1000, |list| list.delivery.as_mut().unwrap().minimum_fen = 6000).unwrap();
+    shop.book(line(), &[("a", tuesday(11))]);
+
+    shop.cancel_as_previewed().unwrap();
+    shop.on(first()).deliver();
+    assert_eq!(shop.fen(["bo", "a"]), [12_000; 2]);
+}
+
+#[test]
+fn a_plant_that_scraps_the_payer_earns_the_minimum_with_the_remake() {
+    let mut shop = purchase(line());
+    shop.on(first()).until(tuesday(9));
+    shop.report("a", started(&first(), 0)).unwrap();
+    shop.wait(HOUR);
+    shop.report_dated("a", made(first(), 0, 0, 20), (0, 0), true).unwrap();
+    shop.on(second()).deliver();
+    assert_eq!(shop.fen(["bo", "a"]), [9200; 2]);
+
+    shop.on(first()).replan(PlanKind::Repair, "a", tuesday(9) + 2 * DAY).unwrap();
+    shop.deliver();
+    assert_eq!(shop.fen(["bo", "a"]), [21_200; 2]);
 }
 
 #[test]

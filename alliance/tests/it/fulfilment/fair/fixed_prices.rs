@@ -2,6 +2,7 @@
 
 use super::*;
 use millpool_alliance::agreement::LineKind;
+use millpool_alliance::details::Details;
 use std::convert::identity;
 
 impl Shop {
@@ -127,12 +128,23 @@ fn interrupted_work_without_a_count_is_paid_by_use() {
 
 #[test]
 fn a_plant_reviews_a_repeat_by_use_of_what_it_made_at_a_fixed_price() {
+    let named = |order| Order {
+        details: Some(Details { part: "ZX-1".into(), ..Default::default() }.into()),
+        ..order
+    };
+
     for (fen_per_piece, stage) in [(700, JobStage::Offered), (0, JobStage::Accepted)] {
-        let mut shop = booked(identity, &["c"]);
+        let mut shop = booked(named, &["c"]);
         shop.agree_on("c", shop.job("c").id, 5000, fen_per_piece).unwrap();
         shop.make(0);
 
-        shop.book(shaft(1), &[("c", shop.alliance.now + 6 * HOUR)]);
+        let repeat = named(shaft(1));
+        let state = &shop.alliance.state;
+        let planned = ["c", "a"]
+            .map(|id| state.review_ends(&repeat, &state.stations().get(&machine_id(id)).unwrap().machine));
+
+        shop.book(repeat, &[("c", shop.alliance.now + 6 * HOUR)]);
         assert_eq!(shop.job("c").stage, stage);
+        assert_eq!(planned, [(stage == JobStage::Offered).then_some(shop.job("c").review_by), None]);
     }
 }

@@ -29,7 +29,7 @@ const TERMS: CommercialTerms = CommercialTerms {
 };
 
 /// The shop under the fair rules. Member `a` also has the plant `annex`, at 130 an hour.
-fn fair(terms: CommercialTerms) -> Shop {
+pub(super) fn fair(terms: CommercialTerms) -> Shop {
     let mut shop = Shop::with_terms(terms);
     shop.alliance.plant(plant("annex", "a"));
     let mill = Machine {

@@ -130,3 +130,43 @@ fn an_amendment_to_short_times_leaves_time_for_the_review() {
     amend(&mut alliance, id, &order);
     assert_eq!(alliance.place(&id, 0).unwrap().1, time(1, 12));
 }
+
+#[test]
+fn a_row_without_a_choice_gets_the_date_and_price_of_its_cheapest_option() {
+    for has_faster_option in [false, true] {
+        let mut alliance = mills(&["m"]);
+        if has_faster_option {
+            alliance.lend(rated("dear", "ya-1", Mill, 300), &weekdays(8, 22));
+        }
+        let order = pieces(12, time(18, 17));
+        let state = View::of(&alliance.state);
+        let offers = orders::offers(state, &buyer("bo"), &order, Means::QUICK).unwrap();
+        let card = offers.ways.iter().find(|way| way.option.best_for.contains(&Objective::Cheapest)).unwrap();
+
+        assert_eq!(card.promised_by == order.due, has_faster_option);
+        assert_eq!(
+            promises(&preview_as_quoted(&alliance, &[order]))[&0],
+            (card.promised_by, card.price_fen())
+        );
+    }
+}
+
+#[test]
+fn sub_lots_on_one_delivery_are_booked_as_previewed_and_as_quoted() {
+    let two_mills = || {
+        let mut alliance = delivering();
+        alliance.lend(rated("n", "ya-1", Mill, 120), &weekdays(8, 17));
+        alliance
+    };
+    let order = Order { machines_max: 2, ..line(16, time(1, 14)) };
+
+    let mut alliance = two_mills();
+    let plan = preview_as_quoted(&alliance, std::slice::from_ref(&order));
+    assert_eq!(plan.planned[0].way.delivery_saving_fen, 2000);
+    assert_eq!(commit(&mut alliance, &plan), promises(&plan));
+
+    let alliance = two_mills();
+    let quoted = best(&alliance, &order);
+    let limited = Order { budget_fen: Some(quoted.price_fen()), ..order };
+    assert_eq!(Deal::of(&best(&alliance, &limited)), Deal::of(&quoted));
+}

@@ -96,6 +96,7 @@ const KINDS: &[(EventKind, &[&str])] = &[
             "event-enquiry-declined",
             "event-enquiry-closed",
             "event-enquiry-unanswered",
+            "event-enquiry-expired",
         ],
     ),
     (EventKind::StatementReady, &["event-statement-ready"]),
@@ -130,7 +131,10 @@ pub(super) fn outcome(summary: &Message) -> &Message {
 }
 
 pub(super) fn is_timeout(summary: &Message) -> bool {
-    matches!(summary.id(), "event-timed-out" | "event-job-unanswered" | "event-enquiry-unanswered")
+    matches!(
+        summary.id(),
+        "event-timed-out" | "event-job-unanswered" | "event-enquiry-unanswered" | "event-enquiry-expired"
+    )
 }
 
 #[cfg(test)]

@@ -214,5 +214,5 @@ pub(crate) async fn jobs(
 
 /// The enquiries of one purchase count once.
 fn group_count<'a>(lines: impl Iterator<Item = &'a v1::EnquiryTodo>) -> usize {
-    std::collections::BTreeSet::from_iter(lines.map(|line| &line.group_id)).len()
+    std::collections::BTreeSet::from_iter(lines.map(|line| (&line.group_id, line.has_expired))).len()
 }

@@ -283,7 +283,11 @@ pub(crate) async fn list(
 ) -> Result<v1::ListEnquiriesResponse, Status> {
     let read = core.read(request.consistency).await?;
     let state = read.state.0.as_of(core.clock.now_s());
-    let (page, next_page_token) = counted_page(View::all(&state, &caller).into_iter(), &request.page)?;
-    let enquiries = page.iter().map(|view| view.shown(false)).collect();
+    let is_group = !request.group_id.is_empty();
+    let mut views = View::all(&state, &caller);
+    views.retain(|view| !is_group || view.group_id() == request.group_id);
+
+    let (page, next_page_token) = counted_page(views.into_iter(), &request.page)?;
+    let enquiries = page.iter().map(|view| view.shown(is_group)).collect();
     Ok(v1::ListEnquiriesResponse { header: Some(core.header(read.revision)), enquiries, next_page_token })
 }

@@ -182,7 +182,13 @@ impl Question<'_> {
             return self.named.clone();
         }
 
-        let earlier = self.row.enquiries.iter().chain(&self.row.outdated).flat_map(|enquiry| &enquiry.plants);
+        let earlier = self
+            .row
+            .enquiries
+            .iter()
+            .chain(&self.row.outdated)
+            .chain(&self.row.run_out)
+            .flat_map(|enquiry| &enquiry.plants);
         let knows_part = |plant: &v1::EligiblePlant| {
             plant.has_made_part
                 || earlier.clone().any(|it| it.plant.as_str() == plant.plant_id && it.takes_part())

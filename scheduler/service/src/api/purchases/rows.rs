@@ -3,12 +3,13 @@
 use crate::api::Core;
 use crate::api::enquiry_view::View;
 use crate::api::quotations::purchase::{Purchase, has_status};
-use crate::api::quotations::row_enquiries::{self, counts_for, is_of, with_answer};
+use crate::api::quotations::row_enquiries::{self, counts_for, is_of, is_open_or_booked, with_answer};
 use crate::wire::booking as wire;
 use millpool_alliance::booking::Status as BookingStatus;
 use millpool_alliance::command::Caller;
+use millpool_alliance::lots::Whole;
 use millpool_alliance::parts::{AskedPlant, Enquiry, EnquiryStage};
-use millpool_alliance::{PlantId, State};
+use millpool_alliance::{BookingId, PlantId, State};
 use millpool_proto::v1;
 use std::sync::Arc;
 use tonic::Status;
@@ -22,6 +23,8 @@ pub(super) struct Row<'a> {
     pub(super) enquiries: Vec<Arc<Enquiry>>,
     /// The others.
     pub(super) outdated: Vec<Arc<Enquiry>>,
+    /// Those that would count, but have run out of time.
+    pub(super) run_out: Vec<Arc<Enquiry>>,
 }
 
 /// An answer that can be booked.
@@ -36,18 +39,22 @@ pub(super) struct Answer {
 
 impl<'a> Row<'a> {
     pub(super) fn all(state: &'a State, purchase: &'a Purchase) -> Vec<Row<'a>> {
-        let all = row_enquiries::of_purchase(state, &purchase.owner, &purchase.content.id);
+        let all = row_enquiries::with_ended(state, &purchase.owner, &purchase.content.id);
 
         let mut rows = Vec::new();
         for saved in &purchase.content.rows {
             let own = all.iter().filter(|enquiry| is_of(enquiry, saved)).cloned();
-            let (enquiries, outdated) = own.partition(|enquiry| counts_for(enquiry, saved));
+            let (current, mut run_out): (Vec<_>, Vec<_>) = own.partition(|it| is_open_or_booked(state, it));
+            let (enquiries, outdated) = current.into_iter().partition(|enquiry| counts_for(enquiry, saved));
+            run_out.retain(|enquiry| enquiry.has_run_out(state.now()) && counts_for(enquiry, saved));
+
             rows.push(Row {
                 state,
                 saved,
                 order: saved.order.clone().unwrap_or_default(),
                 enquiries,
                 outdated,
+                run_out,
             });
         }
         rows
@@ -110,6 +117,17 @@ impl<'a> Row<'a> {
         }
     }
 
+    /// When its last answer expired, unless it is booked or with plants again.
+    fn answer_expired_at(&self) -> Option<i64> {
+        if !matches!(self.stage(), v1::RowStage::NeedsTimes | v1::RowStage::Timed) {
+            return None;
+        }
+
+        let latest = if self.enquiries.is_empty() { &self.run_out } else { &self.enquiries };
+        let of_quantity = latest.iter().filter(|it| it.order.quantity == i64::from(self.order.quantity));
+        of_quantity.filter_map(|enquiry| self.state.last_expiry(enquiry)).max()
+    }
+
     fn shown(&self, buyer: &Caller) -> v1::PurchaseRow {
         let views = self.enquiries.iter().filter_map(|enquiry| View::new(self.state, buyer, enquiry));
 
@@ -117,6 +135,7 @@ impl<'a> Row<'a> {
             stage: self.stage().into(),
             enquiries: views.map(|view| view.shown(true)).collect(),
             has_outdated_enquiry: self.enquiries.is_empty() && !self.outdated.is_empty(),
+            answer_expired_at_s: self.answer_expired_at().unwrap_or(0),
             ..self.saved.clone()
         }
     }
@@ -139,10 +158,32 @@ pub(super) fn shown(state: &State, buyer: &Caller, id: &str) -> Result<v1::Purch
     Ok(v1::Purchase { rows, quotation_numbers: purchase.quotations(state), ..purchase.content })
 }
 
+/// A row's order as it is now, with a stage even if its delivery is not tracked; None once it is purged.
+fn progress(state: &State, booking: &v1::LineBooking) -> Option<v1::Booking> {
+    let lots = state.lots(&BookingId::parse(&booking.booking_id).ok()?);
+    let mut order = wire::whole_by(state, Whole::of(&lots)?, state.now());
+
+    let stage = match (order.status(), order.stage()) {
+        (v1::BookingStatus::Held, _) => v1::OrderStage::Unspecified,
+        (v1::BookingStatus::Confirmed, v1::OrderStage::Unspecified) => v1::OrderStage::InProduction,
+        (v1::BookingStatus::Completed, v1::OrderStage::Unspecified) => v1::OrderStage::Accepted,
+        (_, v1::OrderStage::Unspecified) => v1::OrderStage::Cancelled,
+        (_, tracked) => tracked,
+    };
+    order.set_stage(stage);
+    Some(order)
+}
+
 pub(super) fn summary(state: &State, purchase: &Purchase) -> v1::PurchaseSummary {
     let rows = Row::all(state, purchase);
+    let booked = rows.iter().flat_map(|row| &row.saved.booking);
+    let orders: Vec<_> = booked.map(|booking| progress(state, booking).unwrap_or_default()).collect();
 
     v1::PurchaseSummary {
+        expired_rows: rows.iter().filter_map(Row::answer_expired_at).count() as u32,
+        order_stages: orders.iter().map(|order| order.stage).collect(),
+        late_s: orders.iter().map(|order| order.late_s).max().unwrap_or(0),
+        at_risk: orders.iter().any(|order| order.at_risk),
         id: purchase.content.id.clone(),
         number: purchase.content.number.clone(),
         updated_at_s: purchase.content.updated_at_s,

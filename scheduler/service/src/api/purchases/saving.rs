@@ -73,6 +73,7 @@ fn clear_server_fields(row: &mut v1::PurchaseRow) {
     row.enquiries.clear();
     row.booking = None;
     row.has_outdated_enquiry = false;
+    row.answer_expired_at_s = 0;
 
     if let Some(options) = &mut row.order.get_or_insert_default().options {
         options.answer = None;

@@ -78,12 +78,22 @@ impl Cell {
         self.option = Some(quote::option(state, core.clock.now_s(), &item.order, &way));
         if let Some(option) = &self.option {
             let total_fen = option.price.map_or(0, |price| price.total_fen);
+            let setup_fen = option.price.map_or(0, |price| price.setup_fen);
+            self.price.first_article_fen = approval_fen(state, &item.order, &way.layout.lots).min(setup_fen);
             self.price.price = option.price;
             self.price.unit_price_fen = rounded_share(total_fen, 1, self.price.quantity.into());
             self.price.promised_by_s = option.promised_by_s;
             self.price.completes_at_s = option.completes_at_s;
         }
     }
+}
+
+/// What the lots' last machines cost while they wait for first-article approval.
+fn approval_fen(state: &State, order: &Order, lots: &[Lot]) -> i64 {
+    let approval_s = order.options.as_ref().map_or(0, |options| i64::from(options.first_article_s));
+    let stations = lots.iter().filter_map(|lot| state.stations().get(&lot.placement.last()?.0));
+
+    stations.map(|station| rounded_share(station.machine.setup_rate_fen_per_hour, approval_s, 3600)).sum()
 }
 
 pub(in crate::api) async fn price(

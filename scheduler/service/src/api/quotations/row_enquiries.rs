@@ -64,14 +64,21 @@ fn line(enquiry: &Enquiry) -> &str {
     enquiry.order.details.as_ref().map_or("", |details| &details.line)
 }
 
-/// A purchase's open and booked enquiries, newest first.
-pub(in crate::api) fn of_purchase(state: &State, owner: &Caller, id: &str) -> Vec<Arc<Enquiry>> {
+/// A purchase's stored enquiries, newest first.
+pub(in crate::api) fn with_ended(state: &State, owner: &Caller, id: &str) -> Vec<Arc<Enquiry>> {
     let prefix = format!("{id}/");
     let all = state.enquiries_of(&Account::Buyer(owner.id.clone())).into_iter();
 
-    all.filter(|it| line(it).starts_with(&prefix) && (it.is_open(state.now()) || it.booking.is_some()))
-        .cloned()
-        .collect()
+    all.filter(|it| line(it).starts_with(&prefix)).cloned().collect()
+}
+
+pub(in crate::api) fn is_open_or_booked(state: &State, enquiry: &Enquiry) -> bool {
+    enquiry.is_open(state.now()) || enquiry.booking.is_some()
+}
+
+/// A purchase's open and booked enquiries, newest first.
+pub(super) fn of_purchase(state: &State, owner: &Caller, id: &str) -> Vec<Arc<Enquiry>> {
+    with_ended(state, owner, id).into_iter().filter(|it| is_open_or_booked(state, it)).collect()
 }
 
 /// Whether an enquiry was opened for this row.
