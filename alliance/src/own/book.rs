@@ -165,6 +165,12 @@ impl Book {
 
     /// The index of the order with this number.
     pub fn position(&self, number: u32) -> Option<usize> {
+        // Numbers ascend, and the recent ones mostly have no gaps.
+        let later = self.orders.last()?.number.checked_sub(number)? as usize;
+        let guess = self.orders.len().saturating_sub(later + 1);
+        if self.orders[guess].number == number {
+            return Some(guess);
+        }
         self.orders.binary_search_by_key(&number, |record| record.number).ok()
     }
 

@@ -2,6 +2,7 @@
 
 use super::hours::Hours;
 use super::plan::{Plan, Stage, Task};
+use super::reach::Reach;
 use super::timing::{Timing, Trigger};
 use super::tools::Usage;
 use crate::base::window::Window;
@@ -11,6 +12,7 @@ struct Pass<'t> {
     timing: &'t Timing<'t>,
     trigger: Trigger,
     from: i64,
+    reach: &'t mut Reach,
     /// By machine: when it is free.
     free: Vec<i64>,
     /// By machine: its last task so far.
@@ -24,10 +26,16 @@ struct Pass<'t> {
 impl Timing<'_> {
     /// Derives all places and completions. No step moves forward to a start before `from`.
     pub(super) fn forward(&self, plan: &mut Plan, trigger: Trigger, from: i64) {
+        self.forward_within(plan, trigger, from, &mut Reach::total(self));
+    }
+
+    /// The same for the steps that a change reaches.
+    pub(super) fn forward_within(&self, plan: &mut Plan, trigger: Trigger, from: i64, reach: &mut Reach) {
         let mut pass = Pass {
             timing: self,
             trigger,
             from,
+            reach,
             free: vec![0; self.hours.len()],
             last: vec![None; self.hours.len()],
             usage: vec![Usage::default(); self.book.tools.len()],
@@ -38,7 +46,10 @@ impl Timing<'_> {
         pass.place_waiting(plan);
 
         for order in 0..self.book.orders.len() {
-            plan.outlooks[order].completes_at = self.completion(plan, self.positions.whole_order(order));
+            let whole = self.positions.whole_order(order);
+            if reach.has_order(whole) {
+                plan.outlooks[order].completes_at = self.completion(plan, whole);
+            }
         }
         plan.next_due = self.next_due(plan);
     }
@@ -72,6 +83,10 @@ impl Pass<'_> {
             demands.hold(Window::new(task.start, task.end), spells.as_ref(), &mut self.usage);
         }
 
+        if task.end != plan.tasks[t].end {
+            let (order, _) = self.timing.positions.locate(t);
+            self.reach.record(self.timing.positions.whole_order(order), &task, true);
+        }
         self.free[m] = self.free[m].max(task.end);
         self.last[m] = Some(t);
         plan.tasks[t] = task;
@@ -80,22 +95,37 @@ impl Pass<'_> {
     fn place_waiting(&mut self, plan: &mut Plan) {
         let timing = self.timing;
         let mut released = vec![None; timing.book.orders.len()];
+        let mut has_moved_link = vec![None; timing.book.orders.len()];
 
         for position in 0..plan.sequence.len() {
             let t = plan.sequence[position] as usize;
             let (Stage::Waiting, Some(m)) = (plan.tasks[t].stage, plan.tasks[t].machine) else { continue };
             let (order, _) = timing.positions.locate(t);
-            let released_at = *released[order].get_or_insert_with(|| timing.released_at(plan, order));
+            let whole = timing.positions.whole_order(order);
 
-            match released_at.and_then(|at| self.placed(plan, t, m, at)) {
-                Some(task) => {
-                    self.free[m as usize] = task.end;
-                    self.last[m as usize] = Some(t);
-                    plan.tasks[t] = task;
+            // A step with tools is always placed, because that takes them.
+            let is_reached = self.reach.has_task(whole, &plan.tasks[t])
+                || *has_moved_link[order].get_or_insert_with(|| self.has_moved_link(order))
+                || !timing.book.tools.is_empty() && timing.has_demands(t);
+            if is_reached {
+                let released_at = *released[order].get_or_insert_with(|| timing.released_at(plan, order));
+                let before = plan.tasks[t];
+                match released_at.and_then(|at| self.placed(plan, t, m, at)) {
+                    Some(task) => plan.tasks[t] = task,
+                    None => plan.tasks[t].unplace(),
                 }
-                None => plan.tasks[t].unplace(),
+                self.reach.record(whole, &plan.tasks[t], plan.tasks[t] != before);
+            }
+
+            if plan.tasks[t].end != 0 {
+                self.free[m as usize] = plan.tasks[t].end;
+                self.last[m as usize] = Some(t);
             }
         }
+    }
+
+    fn has_moved_link(&self, order: usize) -> bool {
+        self.timing.book.predecessors(order).any(|(other, _)| self.reach.has_order(other))
     }
 
     /// A task at its earliest place, without a setup if it can keep the previous one.

@@ -1,8 +1,9 @@
 //! Reserves, and the backward pass: the latest place of every step that keeps them. O(steps).
 
 use super::plan::{Plan, Stage};
+use super::reach::Reach;
 use super::timing::{Timing, handovers};
-use crate::base::window::{LATEST, TICK_S, ceil_tick, floor_tick};
+use crate::base::window::{LATEST, TICK_S, Window, ceil_tick, floor_tick};
 
 /// A reserve covers the order's own overrun, and as much again for the work that it waits or pauses for.
 const OVERRUNS_COVERED: i64 = 2;
@@ -36,48 +37,28 @@ impl Timing<'_> {
         }
     }
 
-    /// Derives the latest places from the planned ones.
-    pub(super) fn backward(&self, plan: &mut Plan) {
-        plan.tasks.iter_mut().for_each(|task| (task.latest_start, task.latest_end) = (task.start, task.end));
-        let mut completion_by: Vec<i64> =
-            plan.outlooks.iter().map(|outlook| outlook.limit().unwrap_or(0)).collect();
-        for (order, ships_at) in &self.shipments {
-            for (other, lag_s) in self.book.predecessors(*order) {
-                completion_by[other] = completion_by[other].min(ships_at - lag_s);
-            }
+    /// Derives the latest places from the planned ones, for the steps that a change reaches.
+    pub(super) fn backward(&self, plan: &mut Plan, reach: &mut Reach) {
+        for task in plan.tasks.iter_mut().filter(|task| reach.is_total() || task.stage == Stage::Running) {
+            (task.latest_start, task.latest_end) = (task.start, task.end);
         }
-        let mut end_by = vec![LATEST; plan.tasks.len()];
-        let mut next_start = vec![LATEST; self.hours.len()];
+
+        let mut limits = Limits::new(self, plan);
         for position in (0..plan.sequence.len()).rev() {
             let t = plan.sequence[position] as usize;
-            let (task, (order, k)) = (plan.tasks[t], self.positions.locate(t));
-            if task.stage != Stage::Waiting {
+            if plan.tasks[t].stage != Stage::Waiting {
                 continue;
             }
-            if let Some(m) = task.machine.filter(|_| task.start != 0).map(|m| m as usize) {
-                let own = &self.book.orders[order].order;
-                let wait_s = if k + 1 == own.steps.len() { own.final_wait_s() } else { 0 };
-                let by = end_by[t]
-                    .min(next_start[m])
-                    .min(completion_by[self.positions.whole_order(order)] - wait_s);
-                // Pool work that pushes it also removes a setup that it shares.
-                if !self.is_fixed(plan, t)
-                    && let Some(place) = self.hours[m].last_fit(task.start, by, task.setup_s + task.run_s)
-                {
-                    (plan.tasks[t].latest_start, plan.tasks[t].latest_end) = (place.start, place.end);
-                }
-                next_start[m] = plan.tasks[t].latest_start;
+
+            let (order, _) = self.positions.locate(t);
+            let whole = self.positions.whole_order(order);
+            if reach.has_task(whole, &plan.tasks[t]) {
+                let place = limits.latest_place(plan, t);
+                let task = &mut plan.tasks[t];
+                reach.record(whole, task, place.start != task.latest_start);
+                (task.latest_start, task.latest_end) = (place.start, place.end);
             }
-            let mut is_first = true;
-            for earlier in self.earlier_steps(plan, t) {
-                end_by[earlier] = end_by[earlier].min(self.before_step(plan, earlier, t).unwrap_or(0));
-                is_first &= plan.tasks[earlier].stage != Stage::Waiting;
-            }
-            if is_first {
-                for (other, lag_s) in self.book.predecessors(order) {
-                    completion_by[other] = completion_by[other].min(plan.tasks[t].latest_start - lag_s);
-                }
-            }
+            limits.hand_back(plan, t, reach);
         }
     }
 
@@ -107,5 +88,88 @@ impl Timing<'_> {
             end = end.min(source.offset(target.start_at(start + before_s)? - wait_s) + after_s);
         }
         source.end_at(end)
+    }
+}
+
+/// What the steps that the backward pass has visited require of earlier ones.
+struct Limits<'t> {
+    timing: &'t Timing<'t>,
+    /// By order.
+    completion_by: Vec<i64>,
+    /// By task, without the limit that its `follower` sets.
+    end_by: Vec<i64>,
+    /// By task: a step that waits for it. That limit is costly, and few tasks need it.
+    follower: Vec<Option<u32>>,
+    /// By machine.
+    next_start: Vec<i64>,
+}
+
+impl<'t> Limits<'t> {
+    fn new(timing: &'t Timing<'t>, plan: &Plan) -> Self {
+        let mut completion_by: Vec<i64> = plan.outlooks.iter().map(|it| it.limit().unwrap_or(0)).collect();
+        for (order, ships_at) in &timing.shipments {
+            for (other, lag_s) in timing.book.predecessors(*order) {
+                completion_by[other] = completion_by[other].min(ships_at - lag_s);
+            }
+        }
+
+        Limits {
+            timing,
+            completion_by,
+            end_by: vec![LATEST; plan.tasks.len()],
+            follower: vec![None; plan.tasks.len()],
+            next_start: vec![LATEST; timing.hours.len()],
+        }
+    }
+
+    fn end_by(&self, plan: &Plan, t: usize) -> i64 {
+        let Some(follower) = self.follower[t] else { return self.end_by[t] };
+        self.end_by[t].min(self.timing.before_step(plan, t, follower as usize).unwrap_or(0))
+    }
+
+    fn latest_place(&self, plan: &Plan, t: usize) -> Window {
+        let timing = self.timing;
+        let task = &plan.tasks[t];
+        let planned = Window { start: task.start, end: task.end };
+        let Some(m) = task.machine.filter(|_| task.start != 0 && !timing.is_fixed(plan, t)) else {
+            return planned;
+        };
+
+        let (order, k) = timing.positions.locate(t);
+        let own = &timing.book.orders[order].order;
+        let wait_s = if k + 1 == own.steps.len() { own.final_wait_s() } else { 0 };
+        let completion_by = self.completion_by[timing.positions.whole_order(order)];
+        let by = self.end_by(plan, t).min(self.next_start[m as usize]).min(completion_by - wait_s);
+
+        // Pool work that pushes it also removes a setup that it shares.
+        timing.hours[m as usize].last_fit(task.start, by, task.setup_s + task.run_s).unwrap_or(planned)
+    }
+
+    /// Limits the work before a task: on its machine, on its route, and in linked orders.
+    fn hand_back(&mut self, plan: &Plan, t: usize, reach: &mut Reach) {
+        let timing = self.timing;
+        let task = &plan.tasks[t];
+        if let Some(m) = task.machine.filter(|_| task.start != 0) {
+            self.next_start[m as usize] = task.latest_start;
+        }
+
+        let mut is_first = true;
+        timing.earlier_steps(plan, t).for_each(|earlier| {
+            self.end_by[earlier] = self.end_by(plan, earlier);
+            self.follower[earlier] = Some(t as u32);
+            is_first &= plan.tasks[earlier].stage != Stage::Waiting;
+        });
+        if !is_first {
+            return;
+        }
+
+        let (order, _) = timing.positions.locate(t);
+        let is_reached = reach.has_order(timing.positions.whole_order(order));
+        for (other, lag_s) in timing.book.predecessors(order) {
+            self.completion_by[other] = self.completion_by[other].min(task.latest_start - lag_s);
+            if is_reached {
+                reach.add_order(other);
+            }
+        }
     }
 }

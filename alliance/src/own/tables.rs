@@ -42,7 +42,8 @@ impl OwnImage {
 impl Tables {
     /// Stores the plan of a stored book, and returns the machines whose lines have changed.
     pub(super) fn put_plan(&mut self, plan: Arc<Plan>) -> Vec<MachineId> {
-        let mut lines = vec![Vec::new(); plan.working.len()];
+        let mean_length = plan.sequence.len() / plan.working.len().max(1);
+        let mut lines: Vec<_> = plan.working.iter().map(|_| Vec::with_capacity(2 * mean_length)).collect();
         for (index, task) in plan.sequence.iter().map(|t| (*t, &plan.tasks[*t as usize])) {
             if let (true, Some(m), Some(planned)) = (task.is_open(), task.machine, task.window()) {
                 let latest = Window::new(task.latest_start, task.latest_end);

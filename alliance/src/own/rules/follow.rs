@@ -18,6 +18,7 @@ use crate::orders::lots::Whole;
 use crate::own::book::Book;
 use crate::own::edit::Edit;
 use crate::own::plan::{Arrival, Outlook, Plan, Task};
+use crate::own::reach::Reach;
 use crate::own::rows::Rows;
 use crate::own::timing::{ROLL_S, Timing, Trigger};
 use crate::schedule::line::{Occupation, Phase, Station};
@@ -206,7 +207,8 @@ impl State {
         let keeps_reserves = push == Push::WithinReserves;
         let from = ceil_tick(self.now + if keeps_reserves { self.policy.freeze_s + 1 } else { 0 });
         let timing = Timing { is_repair: !keeps_reserves, ..self.own_timing(&book, &plan) };
-        timing.forward(&mut plan, Trigger::Pool, from);
+        let mut reach = self.reach_of_pool_work(&timing);
+        timing.forward_within(&mut plan, Trigger::Pool, from, &mut reach);
 
         let is_displaced = |t: usize| {
             let old = &before.tasks[t];
@@ -234,10 +236,22 @@ impl State {
         if uses_reserve {
             plan.disturbed_revision = self.revision;
         }
-        timing.backward(&mut plan);
+        timing.backward(&mut plan, &mut reach);
         plan.next_due = plan.next_due.min(before.next_due);
         self.changes.machines.extend(self.own.put_plan(Arc::new(plan)));
         Ok(())
+    }
+
+    /// A booking starts from its own machines, unless the entry has also changed the member's plan or repairs its queues.
+    fn reach_of_pool_work(&self, timing: &Timing<'_>) -> Reach {
+        let book = timing.book;
+        let is_edited = self.own.plans.changed().any(|(member, ..)| *member == book.member);
+        if self.format < Format::V19 || timing.is_repair || is_edited {
+            return Reach::total(timing);
+        }
+
+        let changed: BTreeSet<_> = self.stations().changed().map(|(id, ..)| id).collect();
+        Reach::from_machines(timing, book.machines.iter().map(|it| changed.contains(&it.id)).collect())
     }
 
     fn follow_events(&mut self, member: &MemberId, impact: Impact) {
@@ -390,7 +404,7 @@ impl State {
         let timing = self.own_timing(book, plan);
         timing.forward(plan, trigger, ceil_tick(from));
         timing.set_targets(plan, self.policy.promise_slack_s, self.covered_overrun_permille());
-        timing.backward(plan);
+        timing.backward(plan, &mut Reach::total(&timing));
         plan.next_due =
             self.overtime_reviews(book, plan).filter(|at| *at > self.now).fold(plan.next_due, i64::min);
     }

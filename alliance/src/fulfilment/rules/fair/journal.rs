@@ -94,6 +94,7 @@ impl State {
         let new = merge(self.totals(t, lot).into_iter().chain(reversed));
         if !new.is_empty() {
             let movements = &mut self.record_mut(lot.id).movements;
+            movements.reserve_exact(new.len());
             movements.extend(new);
             if movements.len() > MOVEMENTS_MAX {
                 *movements = merge(std::mem::take(movements));

@@ -1,0 +1,59 @@
+//! The part of a member's plan that a change has reached. The forward and backward passes derive only that part again.
+
+use super::plan::Task;
+use super::timing::Timing;
+
+pub(super) struct Reach {
+    is_total: bool,
+    /// By machine: its pool work has changed.
+    machines: Vec<bool>,
+    /// By machine: the last step that the pass has placed there has moved.
+    queues: Vec<bool>,
+    /// By whole order: one of its steps or limits has moved.
+    orders: Vec<bool>,
+}
+
+impl Reach {
+    pub(super) fn total(timing: &Timing<'_>) -> Reach {
+        let machines = vec![true; timing.hours.len()];
+        Reach {
+            is_total: true,
+            queues: machines.clone(),
+            machines,
+            orders: vec![true; timing.book.orders.len()],
+        }
+    }
+
+    /// Starts from the machines whose pool work has changed, and from bought orders, which follow their bookings.
+    pub(super) fn from_machines(timing: &Timing<'_>, machines: Vec<bool>) -> Reach {
+        let mut orders = vec![false; timing.book.orders.len()];
+        timing.shipments.keys().for_each(|order| orders[*order] = true);
+
+        Reach { is_total: false, queues: vec![false; machines.len()], machines, orders }
+    }
+
+    pub(super) fn is_total(&self) -> bool {
+        self.is_total
+    }
+
+    pub(super) fn has_order(&self, whole: usize) -> bool {
+        self.orders[whole]
+    }
+
+    pub(super) fn has_task(&self, whole: usize, task: &Task) -> bool {
+        self.orders[whole]
+            || task.machine.is_some_and(|m| self.machines[m as usize] || self.queues[m as usize])
+    }
+
+    pub(super) fn add_order(&mut self, whole: usize) {
+        self.orders[whole] = true;
+    }
+
+    /// Records a task that was derived again. One that stays in its place shields the rest of its queue.
+    pub(super) fn record(&mut self, whole: usize, task: &Task, has_moved: bool) {
+        self.orders[whole] |= has_moved;
+        if let Some(m) = task.machine.filter(|_| has_moved || task.start != 0) {
+            self.queues[m as usize] = has_moved;
+        }
+    }
+}
