@@ -3,7 +3,8 @@
 
 use crate::alliance::{DAY_S, FAMILIES};
 use millpool_proto::v1::{
-    BookRequest, Handover, MachineClass, Objective, Operation, Order, OrderOptions, Size, Supplies, Terms,
+    BookRequest, Handover, MachineClass, Objective, Operation, Order, OrderDetails, OrderOptions, Size,
+    Supplies, Terms,
 };
 use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 
@@ -73,6 +74,7 @@ impl Orders {
                 delivery: true,
             }),
             options: is_supplied.then_some(delivered),
+            details: is_supplied.then(address),
             ..Order::default()
         }
     }
@@ -104,5 +106,15 @@ impl Orders {
             terms: Some(Terms { objective: objective.into(), ..Terms::default() }),
             ..BookRequest::default()
         }
+    }
+}
+
+/// An invented address. No local phone number begins with 0.
+fn address() -> OrderDetails {
+    OrderDetails {
+        delivery_address: "重庆市九龙坡区砺锋路 6 号".into(),
+        contact_name: "采购部".into(),
+        contact_phone: "023-05550100".into(),
+        ..Default::default()
     }
 }

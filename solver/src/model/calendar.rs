@@ -4,17 +4,18 @@
 
 use super::pause::{PER_TICK_MAX, Pause, Pieces};
 use super::{TICK_MAX, Tick};
+use std::sync::Arc;
 
-/// Sorted, disjoint, non-touching open windows `[open, close)` and the open time before each.
+/// Sorted, disjoint, non-touching open windows `[open, close)` and the open time before each. Clones share them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Calendar {
-    windows: Vec<(Tick, Tick)>,
+    windows: Arc<[(Tick, Tick)]>,
     /// `open_before[i]`: open ticks before window `i`; one entry more than there are windows.
-    open_before: Vec<Tick>,
+    open_before: Arc<[Tick]>,
     /// For each bucket of `1 << shift` ticks: the first window that closes after its start. This narrows the binary search.
-    index: Vec<u32>,
+    index: Arc<[u32]>,
     shift: u32,
-    teardowns: Vec<Tick>,
+    teardowns: Arc<[Tick]>,
 }
 
 /// Entries of the index for each window.
@@ -47,9 +48,23 @@ impl Calendar {
         let end = windows.last().map_or(0, |w| w.1);
         let wide = end / (INDEX_PER_WINDOW * windows.len().max(1) as Tick);
         let shift = wide.max(1).ilog2();
-        let first = |begin| windows.partition_point(|w| w.1 <= begin) as u32;
-        let index = (0..=end >> shift).map(|bucket| first(bucket << shift)).collect();
-        Calendar { windows, open_before, index, shift, teardowns: Vec::new() }
+
+        let mut first = 0;
+        let first_of = |bucket: Tick| {
+            while windows.get(first).is_some_and(|window| window.1 <= bucket << shift) {
+                first += 1;
+            }
+            first as u32
+        };
+        let index = (0..(end >> shift) + 1).map(first_of).collect();
+
+        Calendar {
+            windows: windows.into(),
+            open_before: open_before.into(),
+            index,
+            shift,
+            teardowns: Arc::default(),
+        }
     }
 
     /// The calendar with ticks at which the machine loses its setup, for example to its owner's work. No occupation pauses
@@ -65,7 +80,7 @@ impl Calendar {
                 ));
             }
         }
-        Ok(Calendar { teardowns, ..self })
+        Ok(Calendar { teardowns: teardowns.into(), ..self })
     }
 
     /// The ticks at which the machine loses its setup, in order.

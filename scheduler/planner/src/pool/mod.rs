@@ -5,6 +5,7 @@
 //! sets the machine's initial setup family.
 
 mod agreements;
+mod calendars;
 mod draft;
 mod jobs;
 mod notice;
@@ -31,7 +32,7 @@ use millpool_alliance::own::Held;
 use millpool_alliance::pieces::Pieces;
 use millpool_alliance::registry::{Machine, MachineClass};
 use millpool_alliance::window::{ceil_tick, floor_tick};
-use millpool_alliance::{BookingId, MachineId, Move, Order, PlantId, State, TICK_S, Window, Windows, price};
+use millpool_alliance::{BookingId, MachineId, Move, Order, PlantId, State, TICK_S, Window, price};
 use millpool_solver as solver;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::BuildHasherDefault;
@@ -56,8 +57,10 @@ pub struct Pool {
     /// Each machine's schedule.
     pub lines: solver::Lines,
     stations: Vec<Arc<Station>>,
-    /// By machine: the windows, own work and start that its calendar was built from.
-    opened: Vec<Option<(Windows, Windows, i64)>>,
+    /// By machine: its calendar, and what that was built from.
+    calendars: Vec<Option<Arc<calendars::Built>>>,
+    /// By machine.
+    recent: Arc<[calendars::Recent]>,
     /// By machine: its plant's own steps.
     own: Vec<Option<Arc<[Held]>>>,
     /// By machine: the overtime that was bought.
@@ -67,18 +70,18 @@ pub struct Pool {
     /// Machines on which only the own steps that have started by a time count.
     yielding: BTreeMap<usize, i64>,
     /// Candidate machines by class and family.
-    capable: Capable,
+    capable: Arc<Capable>,
     /// By material: the machines that work it, in order.
-    working: BTreeMap<String, Vec<usize>>,
+    working: Arc<BTreeMap<String, Vec<usize>>>,
     /// The same by catalogue id.
-    working_ids: BTreeMap<String, Vec<usize>>,
+    working_ids: Arc<BTreeMap<String, Vec<usize>>>,
     /// By machine: what a kWh emits there, mg CO2e.
     grid: Vec<u32>,
     /// By machine: the power that stands in for missing figures, W.
     assumed_power_w: Vec<u32>,
-    index: BTreeMap<MachineId, usize>,
-    plants: BTreeMap<PlantId, usize>,
-    families: Families,
+    index: Arc<BTreeMap<MachineId, usize>>,
+    plants: Arc<BTreeMap<PlantId, usize>>,
+    families: Arc<Families>,
     /// The revisions of the policy and the plants that it was built from.
     revisions: Vec<u64>,
 }
@@ -114,20 +117,21 @@ impl Pool {
             from,
             shop,
             lines: solver::Lines::default(),
-            capable: capable(&stations, &families),
-            working: working(&stations, |machine| &machine.materials),
-            working_ids: working(&stations, |machine| &machine.material_ids),
+            capable: capable(&stations, &families).into(),
+            working: working(&stations, |machine| &machine.materials).into(),
+            working_ids: working(&stations, |machine| &machine.material_ids).into(),
             grid: stations.iter().map(|s| mg_per_kwh(state, s)).collect(),
             assumed_power_w: stations.iter().map(|s| state.policy().assumed_power_w(&s.machine)).collect(),
-            opened: vec![None; stations.len()],
+            calendars: vec![None; stations.len()],
+            recent: stations.iter().map(|_| calendars::Recent::default()).collect(),
             own: stations.iter().map(|s| state.own_line(s).cloned()).collect(),
             calls: stations.iter().map(|s| overtime::calls(state, s)).collect(),
             cut: state.own_cut(),
             yielding: BTreeMap::new(),
             stations,
-            index,
-            plants,
-            families,
+            index: Arc::new(index),
+            plants: Arc::new(plants),
+            families: Arc::new(families),
             revisions: revisions(state),
         };
         pool.lines = solver::Lines::new(&pool.shop);
@@ -215,17 +219,10 @@ impl Pool {
             station.line.split_at(station.line.iter().rposition(is_fixed).map_or(0, |i| i + 1));
         // Work in progress may end within a minute, but new work starts on a whole one.
         let from = started.iter().map(|o| ceil_tick(o.end)).fold(self.from, i64::max);
-        let (open, own_work) = self.open_and_teardowns(m);
-        let open = self.without_spare_overtime(m, open);
-        let opened = Some((open.clone(), own_work.clone(), from));
-        if self.opened[m] != opened {
-            let windows = open.between(from, i64::MAX);
-            let windows = windows.map(|w| (self.tick(w.start), self.tick(w.end))).collect();
-            let teardowns = own_work.between(from, i64::MAX).map(|own| self.tick(own.start)).collect();
-            let calendar = solver::Calendar::new(windows).and_then(|open| open.with_teardowns(teardowns));
-            self.shop.machines[m].calendar = calendar.unwrap_or_else(|_| solver::Calendar::always(0));
-            self.opened[m] = opened;
+        if !self.set_calendar(m, from) && std::ptr::eq(&*station, previous) {
+            return;
         }
+
         let family = started.last().map(|o| o.family).or(station.family);
         self.shop.machines[m].initial_family = family.and_then(|f| self.families.get(&*f)).copied();
         let loaded = self.lines.on(m);

@@ -11,10 +11,10 @@ pub(super) fn calls(state: View<'_>, station: &Station) -> Vec<Window> {
 }
 
 impl Pool {
-    /// A machine's `open` time, less the overtime that its work has as room for overruns.
-    pub(super) fn without_spare_overtime(&self, m: usize, open: Windows) -> Windows {
+    /// The overtime that a machine's work has as room for overruns.
+    pub(super) fn spare_overtime(&self, m: usize) -> Option<Windows> {
         if self.calls[m].is_empty() {
-            return open;
+            return None;
         }
         let line = &self.stations[m].line;
         let is_used = |call: &Window| {
@@ -22,7 +22,7 @@ impl Pool {
                 .any(|o| o.phase != Phase::Done && o.operation().is_some() && o.window().overlaps(call))
         };
         let used = Windows::union(self.calls[m].iter().copied().filter(is_used));
-        open.without(used.without(line.iter().map(Occupation::window)).iter().copied())
+        Some(used.without(line.iter().map(Occupation::window)))
     }
 
     pub(crate) fn is_in_overtime(&self, m: usize, work: Window) -> bool {

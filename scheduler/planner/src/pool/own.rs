@@ -99,20 +99,12 @@ impl Pool {
             && self.own[m].as_ref().map(address) == state.own_line(station).map(address)
     }
 
-    /// A machine's time for pool work, and the time that such work must not span.
-    pub(super) fn open_and_teardowns(&self, m: usize) -> (Windows, Windows) {
-        let station = &self.stations[m];
-        let Some(line) = self.own[m].as_ref().filter(|line| !line.is_empty()) else {
-            return (station.open.clone(), station.own_work.clone());
-        };
-        let count = self
-            .yielding
-            .get(&m)
-            .map_or(line.len(), |now| line.partition_point(|held| held.planned.start <= *now));
-        let held = held_time(&line[..count], station, self.cut);
-        (
-            station.open.without(held.iter().copied()),
-            Windows::union(station.own_work.iter().chain(held.iter()).copied()),
-        )
+    /// The time that own orders hold on a machine, if it has any.
+    pub(super) fn held_time(&self, m: usize) -> Option<Windows> {
+        let line = self.own[m].as_ref().filter(|line| !line.is_empty())?;
+        let started_by = |now: &i64| line.partition_point(|held| held.planned.start <= *now);
+        let count = self.yielding.get(&m).map_or(line.len(), started_by);
+
+        Some(held_time(&line[..count], &self.stations[m], self.cut))
     }
 }
