@@ -1,10 +1,13 @@
 //! Prices for a basket: a short list that a buyer waits for, with other quantities to compare.
 
 use super::trial::{Base, Trial, quoted_promise};
-use super::{Booked, Control, Item, ListPlan, Search};
+use super::{Booked, Control, Item, ListPlan, Planned, Search};
 use crate::failure::Failure;
+use crate::orders::{fast_offers, offers};
+use crate::pool::Pool;
 use crate::requests::handle::Handle;
 use crate::requests::turns::Work;
+use crate::search::Means;
 use millpool_alliance::command::Caller;
 
 /// Which dates a basket's lines are promised.
@@ -30,15 +33,39 @@ impl Search {
         std::cmp::min_by_key(in_turn, joint, ListPlan::score)
     }
 
-    fn plan_alternatives(&self, items: Vec<Item>, dates: BasketDates) -> ListPlan {
-        let trial = Trial::new(self);
-        if dates == BasketDates::Flexible {
-            return trial.each_alone(items);
+    /// The pool before any line is placed.
+    pub(super) fn first_pool(&self) -> Pool {
+        Pool::new(self.state.view(), self.state.view().now())
+    }
+
+    /// Whether a line's own quote promises the due date for the option that it takes, because another is faster. A plant's
+    /// answer has no options to choose from.
+    pub(super) fn is_quoted_for_due_date(&self, first_pool: &Pool, planned: &Planned) -> bool {
+        let Item { order, terms, .. } = &planned.item;
+        if planned.promised_by != order.due || order.booked_answer().is_some() {
+            return false;
         }
 
-        let flexible = trial.rows_quoted_for_due_date(&items);
-        let mut plan = trial.each_alone(items);
-        for planned in plan.planned.iter_mut().filter(|it| !flexible.contains(&it.item.row)) {
+        let state = self.state.view();
+        let quote = match fast_offers(state, first_pool, order, state.now()) {
+            Ok(quote) if quote.is_final => Ok(quote),
+            _ => offers(state, &self.caller, order, Means::of(order)),
+        };
+
+        let on_time = quote.iter().flat_map(|quote| &quote.ways).filter(|way| way.promised_by <= order.due);
+        let taken =
+            on_time.min_by_key(|way| (!way.option.best_for.contains(&terms.objective), way.price_fen()));
+        taken.is_some_and(|way| way.promised_by == order.due)
+    }
+
+    fn plan_alternatives(&self, items: Vec<Item>, dates: BasketDates) -> ListPlan {
+        let mut plan = Trial::new(self).each_alone(items);
+        if dates == BasketDates::Flexible {
+            return plan;
+        }
+
+        let pool = self.first_pool();
+        for planned in plan.planned.iter_mut().filter(|it| !self.is_quoted_for_due_date(&pool, it)) {
             planned.promised_by = quoted_promise(self.state.view(), planned);
             planned.way.promised_by = planned.promised_by;
         }

@@ -2,47 +2,25 @@
 
 use super::{Cause, Trial, quoted_promise};
 use crate::list::{Item, ListPlan, Planned};
-use crate::orders::fast_offers;
+use crate::pool::Pool;
 use crate::view::View;
 use millpool_alliance::{Objective, PlantId, Refusal, Terms};
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
 impl Trial<'_> {
     /// Places each order as its quote would, after those before it. It keeps the promise and price in its terms if it can.
     pub(in crate::list) fn in_turn(mut self, items: &[Item]) -> ListPlan {
         self.orders = items.len();
-        let flexible = self.rows_quoted_for_due_date(items);
+        let first_pool = self.search.first_pool();
 
         for item in items {
-            let placed = if self.keeps_option(item) {
-                Ok(())
-            } else if flexible.contains(&item.row) {
-                self.place(&item.without_limits(), Cause::Unplaced, None)
-            } else {
-                self.place_early(&item.without_limits())
-            };
-            if let Err(refusal) = placed {
+            if !self.keeps_option(item)
+                && let Err(refusal) = self.place_as_quoted(&item.without_limits(), &first_pool)
+            {
                 self.plan.refused.push((item.row, refusal));
             }
         }
         self.plan
-    }
-
-    /// The rows whose own quote promises the due date for their objective, because another of its options is faster. A plant's
-    /// answer has no options to choose from.
-    pub(in crate::list) fn rows_quoted_for_due_date(&self, items: &[Item]) -> BTreeSet<usize> {
-        let state = View::of(&self.state);
-        let promises_due_date = |item: &&Item| {
-            let offers = fast_offers(state, &self.pool, &item.order, state.now());
-            let mut ways = offers.iter().flat_map(|offers| &offers.ways);
-            ways.any(|way| {
-                way.option.best_for.contains(&item.terms.objective) && way.promised_by == item.order.due
-            })
-        };
-
-        let with_options = items.iter().filter(|item| item.order.booked_answer().is_none());
-        with_options.filter(promises_due_date).map(|item| item.row).collect()
     }
 
     /// Books an order within its terms. If their early date has slipped, it gets the soonest one at their price.
@@ -58,11 +36,15 @@ impl Trial<'_> {
         promised_by < item.order.due && self.place(&soonest, Cause::Unplaced, None).is_ok()
     }
 
-    /// Books an order with the soonest promise that its place allows, rather than its due date.
-    fn place_early(&mut self, item: &Item) -> Result<(), Refusal> {
+    /// Books an order with the soonest promise that its place allows, unless its quote promises the due date.
+    fn place_as_quoted(&mut self, item: &Item, first_pool: &Pool) -> Result<(), Refusal> {
         let before = self.state.clone();
         self.place(item, Cause::Unplaced, None)?;
         let flexible = self.plan.planned.pop().expect("it was just placed");
+        if self.search.is_quoted_for_due_date(first_pool, &flexible) {
+            self.plan.planned.push(flexible);
+            return Ok(());
+        }
 
         let mut item = flexible.item.clone();
         item.terms.promised_by = Some(quoted_promise(View::of(&before), &flexible));
