@@ -62,7 +62,7 @@ test('a plant prices two parts with supplies that it does not list, and declines
   });
   await fill(region(page, 'Terms'), { 'Prices hold for': '10', 'Price of a delivery': '60' });
   await page.reload();
-  await expect(sleeve).toContainText(/¥583.20 in all.*¥2,310.00 in all/);
+  await expect(sleeve).toContainText(/¥523.20 without delivery.*¥2,250.00 without delivery/);
   await button(page, 'Send 2 of 3 parts').click();
   await expect(pin).toContainText('Answered');
 
@@ -95,7 +95,8 @@ test('listed supplies are not asked for, and an answer can be corrected', async 
   const ring = region(page, '挡圈');
   await openAs(page, cluster, PLANNER);
   await answerEnquiry(page, { piecePrice: 21 });
-  await expect(ring).toContainText('¥21.00 per piece · ¥620.00 in all');
+  await expect(ring).toContainText('¥21.00 per piece · ¥540.00 without delivery');
+  await expect(page.getByText('Delivery: ¥80.00')).toHaveCount(1);
 
   await button(ring, 'Change the answer').click();
   await ring.getByText('Other blank').click();
@@ -104,12 +105,12 @@ test('listed supplies are not asked for, and an answer can be corrected', async 
   await confirm(page, 'Correct it');
   await ring.getByLabel('Price per piece').fill('22');
   await button(page, 'Send the answer').click();
-  await expect(ring).toContainText('¥22.00 per piece · ¥840.00 in all');
+  await expect(ring).toContainText('¥22.00 per piece · ¥760.00 without delivery');
 
   await button(region(page, '轴套'), 'Change the answer').click();
   await page.getByLabel('Pay by use').check();
   await button(page, 'Send the answer').click();
-  await expect(region(page, '轴套')).toContainText('Pay by use · ¥573.34 in all');
+  await expect(region(page, '轴套')).toContainText('Pay by use · ¥493.34 without delivery');
   expect((await answersTo(cluster, ids)).map(({ fenPerPiece }) => fenPerPiece)).toEqual([0n, 0n, 2100n, 2200n]);
 });
 

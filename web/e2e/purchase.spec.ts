@@ -9,12 +9,13 @@ import { listPrices, make, seedMill } from './support/basket';
 import { choose, describePart, unfold } from './support/buyer';
 import { midMonthClock } from './support/cluster';
 import { file, pdf } from './support/files';
-import { act, BUYER, CONTACT, OPERATOR, PLANNER, region, todo } from './support/jobs';
+import { act, BUYER, CONTACT, OPERATOR, PLANNER, region, todo, trackedOrder } from './support/jobs';
 import { assembly, threeModels, unreadable } from './support/models';
+import { wall } from './support/own';
 import { picture, WIDTH } from './support/picture';
 import { askPlants, bookButton, fill, namePart, parts, saved } from './support/purchase';
 import { expect, row, test, visit } from './support/screens';
-import { id, openAs, seedAlliance, tokenOf } from './support/seed';
+import { book, id, openAs, seedAlliance, tokenOf } from './support/seed';
 import { button, confirm } from './support/shop';
 
 const NAMES = ['转接板', '轴承套', '法兰', '压板'];
@@ -222,6 +223,48 @@ test('a chosen card keeps its price and date, and another row is held alone', as
   await expect(bookButton(page)).toHaveText(`Book for ${price}`);
   await bookButton(page).click();
   await expect(region(page, 'Progress').getByRole('listitem').filter({ hasText: '20 pcs' })).toContainText(date);
+});
+
+test('a row that must be split has the date of its card, and one delivery', async ({ page, start }) => {
+  const cluster = await start({ insecureDev: true, args: midMonthClock(2) });
+  await seedMill(cluster, ['mill', 'mill', 'mill']);
+  await listPrices(cluster);
+  await openAs(page, cluster, BUYER, '/purchases/new');
+  await describePart(page, { material: '6061', quantity: '600' });
+  await page.getByLabel('With material').check();
+  await page.getByLabel('With delivery').check();
+  await page.getByLabel('Due date').fill(wall((await cluster.nowS()) + 4 * 86_400).slice(0, 10));
+
+  await expect(page.getByRole('article', { name: 'Best price on time' })).toContainText(/19 \w+ 23:59.*2 sub-lots/);
+  await expect(page.locator('.row-price')).toContainText(/¥23,746\.68.*19 \w+ 23:59.*Delivery\s¥60\.00/);
+});
+
+test('a quotation has an amount for the first article', async ({ page, start }) => {
+  const cluster = await start();
+  await seedMill(cluster);
+  await openAs(page, cluster, BUYER, '/purchases/new');
+  await describePart(page);
+  await unfold(page, 'Requirements');
+  await page.getByLabel(/first.article/i).check();
+  await button(page, 'Create quotation').click();
+
+  // Two hours at the setup rate of 80 yuan.
+  await expect(page.getByRole('article', { name: 'Quotation' })).toContainText(
+    /Setup\s¥53\.34 · First article\s¥160\.00/,
+  );
+});
+
+test('an order shows no company ids while their names are loading', async ({ page, start }) => {
+  const cluster = await start();
+  await seedMill(cluster);
+  await book(cluster, await tokenOf(cluster, BUYER), trackedOrder(['jialing']));
+  await page.route('**/GetCompany', () => undefined);
+  await openAs(page, cluster, BUYER, '/orders/b000001');
+  await expect(page.getByRole('main')).toContainText(/Only these companies\s*…/);
+
+  await page.unrouteAll();
+  await page.reload();
+  await expect(page.getByRole('main')).toContainText(/Only these companies\s*嘉陵精密/);
 });
 
 test('the twenty-first part is left out by name, and a purchase can be deleted', async ({ page, start }) => {

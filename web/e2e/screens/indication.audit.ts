@@ -25,6 +25,8 @@ test('an indication, and a time far below it', async ({ page, start }) => {
   await unfold(page, 'Blank');
   await page.getByLabel('Time per piece').fill('0.1');
   await audit(page, 'short-time', 'buyer /purchases/:id', 'takes roughly 41 min');
+  await expect(page.getByRole('article')).toContainText('If your times are right');
+  await expect(page.getByText('confidence')).toHaveCount(0);
   await choose(page);
   await expect(page.getByRole('dialog')).toContainText('the plant reviews the job');
   await fillContact(page);

@@ -8,8 +8,10 @@ import { usePlants } from '../orders/api';
 
 /** Names members, one per line. */
 export function useMemberNames(): (ids?: string[]) => string {
-  const members = useCompany().data?.members;
-  return (ids = []) => ids.map((id) => members?.find((member) => member.id === id)?.name ?? id).join('\n');
+  const { data, isPending } = useCompany();
+  const nameOf = (id: string): string => data?.members.find((member) => member.id === id)?.name || id;
+
+  return (ids = []) => ids.map((id) => (isPending ? '…' : nameOf(id))).join('\n');
 }
 
 /** Names a plant with its company. */

@@ -22,9 +22,12 @@ const PLAYERS: Record<string, ComponentType<{ onClose(): void }>> = {
 
 function speed(scale: number, t: Translate): string {
   if (scale <= 1) return t('The clock runs in real time.', '时钟按实际速度运行。');
+
   const rounded = (value: number): number => Number(value.toPrecision(2));
-  const [minutes, seconds] = [rounded(60 / scale), rounded(3600 / scale)];
+  const minutes = rounded(60 / scale);
+  const seconds = rounded(3600 / scale);
   const hour = scale <= 60 ? t(`${minutes} min`, `${minutes} 分钟`) : t(`${seconds} s`, `${seconds} 秒`);
+
   return t(
     `The clock runs ${scale} times as fast: an hour passes in ${hour}.`,
     `时钟以 ${scale} 倍速运行，${hour}即为 1 小时。`,
@@ -47,6 +50,7 @@ export default function DemoBanner(): ReactNode {
   const t = useT();
   const navigate = useNavigate();
   const { person, clockScale } = useStore(session)!;
+
   const [scene, setScene] = useParam('demo');
   const [isFolded, setFolded] = useState(() => startsFolded(person?.login));
   const [problem, setProblem] = useState<Problem>();
@@ -75,6 +79,7 @@ export default function DemoBanner(): ReactNode {
     <aside className="demo-banner no-print" aria-label={t('Demo', '演示')}>
       <div className="demo-line">
         <b>{t('Demo', '演示')}</b>
+
         <Space.Compact size="small" role="group" aria-label={t('Role', '切换角色')}>
           {ROLES.map((stop) => (
             <Button
@@ -87,6 +92,7 @@ export default function DemoBanner(): ReactNode {
             </Button>
           ))}
         </Space.Compact>
+
         {!isFolded && (
           <span className="demo-speed small-print">
             {speed(clockScale, t)}
@@ -97,6 +103,7 @@ export default function DemoBanner(): ReactNode {
           {isFolded ? t('Try', '试一试') : t('Hide', '收起')}
         </Button>
       </div>
+
       {!isFolded && (
         <div className="demo-line" role="group" aria-label={t('Things to try', '试一试')}>
           {SCENES.map((stop) => (
@@ -111,6 +118,7 @@ export default function DemoBanner(): ReactNode {
           </Dropdown>
         </div>
       )}
+
       <ProblemAlert problem={problem} />
       <Suspense>{Player && <Player onClose={() => setScene()} />}</Suspense>
     </aside>

@@ -16,6 +16,7 @@ function headingOf(group: EnquiryTodo[], isPlant: boolean, t: Translate): string
   if (isPlant)
     return isWaiting ? t('The buyer has your answer', '已报价，等待需求方决定') : t('Answer an enquiry', '回复询价');
   if (isWaiting) return t('Plants are working out the prices', '等待工厂回复询价');
+  if (group[0]!.hasExpired) return t('Answers have expired; ask again', '报价已过期，请重新询价');
 
   const answers = answerCount(group);
   return answers
@@ -53,7 +54,7 @@ function EnquiryLine({ group }: { group: EnquiryTodo[] }): ReactNode {
         <div className="muted">
           {joined(
             parts.length > PARTS_SHOWN && t(`${parts.length} parts in all`, `共 ${parts.length} 种零件`),
-            t(`Until ${due}`, `${due} 截止`),
+            !first.hasExpired && t(`Until ${due}`, `${due} 截止`),
           )}
         </div>
       </div>

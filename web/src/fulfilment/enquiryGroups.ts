@@ -9,8 +9,9 @@ export function groupedBy<T>(items: T[], keyOf: (item: T) => string): T[][] {
   return [...groups.values()];
 }
 
+/** The parts whose answers have expired need another step, and so are a group of their own. */
 export function byEnquiry(todos: EnquiryTodo[]): EnquiryTodo[][] {
-  return groupedBy(todos, ({ groupId, enquiryId }) => groupId || enquiryId);
+  return groupedBy(todos, ({ groupId, enquiryId, hasExpired }) => `${groupId || enquiryId} ${hasExpired}`);
 }
 
 export function byPart(todos: EnquiryTodo[]): EnquiryTodo[][] {

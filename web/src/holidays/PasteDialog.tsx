@@ -62,6 +62,7 @@ export function PasteDialog({ holidays, onClose }: { holidays: Holidays; onClose
   const t = useT();
   const id = useId();
   const [today] = useState(() => dayjs.unix(nowS()));
+
   const [text, setText] = useState('');
   // The next year's notice appears in the last quarter.
   const [year, setYear] = useState(today.add(3, 'month').year());
@@ -99,6 +100,7 @@ export function PasteDialog({ holidays, onClose }: { holidays: Holidays; onClose
           onChange={({ target }) => setText(target.value)}
         />
       </Form.Item>
+
       <div className="field-pair">
         <Form.Item label={t('Year, if not stated', '未写年份时按')} htmlFor={`${id}year`}>
           <Select
@@ -108,6 +110,7 @@ export function PasteDialog({ holidays, onClose }: { holidays: Holidays; onClose
             onChange={setYear}
           />
         </Form.Item>
+
         <Form.Item label={t('Workdays count as', '调休按哪天的班次')} htmlFor={`${id}weekday`}>
           <Select
             id={`${id}weekday`}
@@ -117,6 +120,7 @@ export function PasteDialog({ holidays, onClose }: { holidays: Holidays; onClose
           />
         </Form.Item>
       </div>
+
       {text.trim() && (
         <div className="stack" style={{ marginBottom: 16 }}>
           {isTooLong ? <Alert type="error" title={tooLong} /> : <Reading pasted={pasted} />}

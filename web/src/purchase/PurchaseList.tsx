@@ -6,9 +6,9 @@ import { BasketNotice } from '../basket/BasketNotice';
 import { enquiryService } from '../enquiries/api';
 import { EnquiryStatus } from '../enquiries/status';
 import type { Enquiry } from '../gen/millpool/v1/parts_pb';
-import { type PurchaseSummary, RowStage } from '../gen/millpool/v1/purchase_pb';
+import type { PurchaseSummary } from '../gen/millpool/v1/purchase_pb';
 import type { QuotationSummary } from '../gen/millpool/v1/quotation_pb';
-import { useT } from '../i18n';
+import { type Translate, useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { matches } from '../lib/search';
 import { joined } from '../lib/text';
@@ -22,6 +22,7 @@ import { Pill } from '../ui/Pill';
 import { type Column, PlainTable } from '../ui/PlainTable';
 import { SearchBox } from '../ui/SearchBox';
 import { purchaseService } from './api';
+import { bookedMark, type Mark, purchaseMarks } from './marks';
 import { NEW_PURCHASE, purchaseIdOf } from './paths';
 import { RecentLists } from './table/RecentLists';
 
@@ -38,34 +39,27 @@ interface Entry {
   quotationNumbers?: string[];
 }
 
-function Stage({ stages }: { stages: RowStage[] }): ReactNode {
-  const t = useT();
-  const answered = stages.filter((stage) => stage === RowStage.ANSWERED).length;
-  const open = stages.filter((stage) => stage !== RowStage.BOOKED).length;
-
-  if (answered > 0 && answered < open)
-    return <Pill tone="warning">{t(`${answered} of ${open} answered`, `已报价 ${answered}/${open} 项`)}</Pill>;
-  if (answered > 0) return <Pill tone="warning">{t('Answered', '工厂已报价')}</Pill>;
-  if (stages.includes(RowStage.ASKED)) return <Pill tone="info">{t('Waiting for plants', '等待工厂报价')}</Pill>;
-  return <Booked count={stages.filter((stage) => stage === RowStage.BOOKED).length} of={stages.length} />;
-}
-
-function Booked({ count, of }: { count: number; of: number }): ReactNode {
-  const t = useT();
-  if (count === 0) return <Pill>{t('Not booked', '未下单')}</Pill>;
-  if (count < of) return <Pill tone="info">{t('Partly booked', '部分下单')}</Pill>;
-  return <Pill tone="good">{t('Booked', '已下单')}</Pill>;
+function Marks({ of }: { of(t: Translate): Mark[] }): ReactNode {
+  return (
+    <div className="row">
+      {of(useT()).map(({ tone, text }) => (
+        <Pill key={text} tone={tone}>
+          {text}
+        </Pill>
+      ))}
+    </div>
+  );
 }
 
 function purchaseEntry(purchase: PurchaseSummary, quotations: QuotationSummary[]): Entry {
-  const { id, number, parts, updatedAtS, stages, bookedFen } = purchase;
+  const { id, number, parts, updatedAtS, bookedFen } = purchase;
   const quotationNumbers = quotations.filter(({ purchaseId }) => purchaseId === id).map((one) => one.number);
-  const status = <Stage stages={stages} />;
+  const status = <Marks of={(t) => purchaseMarks(purchase, t)} />;
   return { id, name: number, parts, atS: updatedAtS, status, fen: bookedFen, quotationNumbers };
 }
 
 function quotationEntry({ number, title, parts, createdAtS, lines, bookedLines, totalFen }: QuotationSummary): Entry {
-  const status = <Booked count={bookedLines} of={lines} />;
+  const status = <Marks of={(t) => [bookedMark(bookedLines, lines, t)]} />;
   return { id: number, name: title, parts, atS: createdAtS, status, fen: totalFen };
 }
 

@@ -45,7 +45,7 @@ function Current({ order, repriced }: { order: Order; repriced: RepricedLine }):
         {before(({ plants }) => plants.map(({ name }) => name).join(t(', ', '、')))}
       </div>
       <div className="small-print">
-        <Included order={order} price={current.price} />
+        <Included order={order} tier={current} />
       </div>
       {duePostponed && (
         <div className="import-warning">

@@ -61,7 +61,7 @@ function Part({ line, position }: { line: PricedLine; position: number }): React
           <div>{words.specification(order)}</div>
           {order.details?.note && <div>{joined(...order.details.note.split('\n'))}</div>}
           <Basis line={line} />
-          {price && <Included order={order} price={price} />}
+          <Included order={order} tier={chosenOf(line)} />
           {refusal ? <Refusal refusal={refusal} /> : <QuotedPlants plants={plants} />}
         </td>
       </tr>

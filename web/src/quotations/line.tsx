@@ -2,7 +2,7 @@
 
 import { Fragment, type ReactNode } from 'react';
 import { classId, useCatalogue } from '../api/catalogue';
-import type { Note, Operation, Order, Price } from '../gen/millpool/v1/booking_pb';
+import type { Note, Operation, Order } from '../gen/millpool/v1/booking_pb';
 import type { QuantityPrice, QuotedPlant } from '../gen/millpool/v1/quotation_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
@@ -60,9 +60,21 @@ export function useLineWords(): Record<'name' | 'making' | 'specification' | 'ti
 }
 
 /** What a price consists of, and what it leaves out. */
-export function Included({ order, price }: { order: Order; price: Price }): ReactNode {
-  const [t, format] = [useT(), useFormat()];
-  const parts = linesOf(price).map(({ kind, fen }) => `${lineName(kind, t)}\u00a0${format.money(fen)}`);
+export function Included({
+  order,
+  tier: { price, firstArticleFen },
+}: {
+  order: Order;
+  tier: QuantityPrice;
+}): ReactNode {
+  const t = useT();
+  const format = useFormat();
+  if (!price) return null;
+
+  const lines = linesOf({ ...price, setupFen: price.setupFen - firstArticleFen });
+  const parts = lines.map(({ kind, fen }) => `${lineName(kind, t)}\u00a0${format.money(fen)}`);
+  if (firstArticleFen > 0n) parts.push(`${t('First article', '首件确认费')}\u00a0${format.money(firstArticleFen)}`);
+
   const left = scopeOf(order, t).excluded.join(t(', ', '、'));
   return (
     <>

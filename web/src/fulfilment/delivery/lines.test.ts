@@ -10,3 +10,8 @@ test('finished parts wait only for unfinished ones of the same delivery', () => 
   const lines = [line('a', 'a', true), line('b', 'a', false), line('c', 'a', true), line('d', '', false)];
   expect(unmadeWith(lines, [{ bookingId: 'a', id: 1 }]).map(lineName)).toEqual(['b']);
 });
+
+test('the sub-lots of a part have different names', () => {
+  const lots = ['b000001', 'b000001-2'].map((id) => ({ ...line(id, '', true), part: '底板' }));
+  expect(lots.map(lineName)).toEqual(['底板', '底板 (b000001-2)']);
+});

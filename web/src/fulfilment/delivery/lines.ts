@@ -15,8 +15,11 @@ export interface Anchor {
   id?: number;
 }
 
+/** An order's further lots have ids such as b000001-2, which tell their lines apart. */
 export function lineName(line: Line): string {
-  return partName(line) || line.transfer.bookingId;
+  const { bookingId } = line.transfer;
+  const name = partName(line);
+  return name && bookingId.includes('-') ? `${name} (${bookingId})` : name || bookingId;
 }
 
 /** Statements show the same number. */

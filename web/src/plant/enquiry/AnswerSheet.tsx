@@ -7,6 +7,7 @@ import type { AnswerEnquiryRequest } from '../../gen/millpool/v1/parts_pb';
 import type { PriceList } from '../../gen/millpool/v1/supplies_pb';
 import { useT } from '../../i18n';
 import { useNow } from '../../lib/clock';
+import { useFormat } from '../../lib/format';
 import { useOpenDialog } from '../../ui/DialogHost';
 import { notify } from '../../ui/Notice';
 import { ProblemAlert } from '../../ui/ProblemAlert';
@@ -16,7 +17,7 @@ import { DeclineDialog } from './DeclineDialog';
 import { hasTimes, initialForm, initialTerms, type PartForm } from './form';
 import { PartFields } from './PartFields';
 import { PartRow } from './PartRow';
-import { answerable, isDue, type Part } from './parts';
+import { answerable, isDue, isOffered, type Part } from './parts';
 import { readTerms } from './read';
 import { TermsFields } from './TermsFields';
 import { useEdits } from './useEdits';
@@ -48,6 +49,27 @@ function DeclineAll({ parts }: { parts: Part[] }): ReactNode {
         {title}
       </Button>
     )
+  );
+}
+
+/** The delivery of the answered parts, which their totals leave out. */
+function SentDelivery({ parts }: { parts: Part[] }): ReactNode {
+  const t = useT();
+  const format = useFormat();
+  const now = useNow();
+  const offered = parts.flatMap(({ questions }) => questions).filter((question) => isOffered(question, now));
+  const amounts = offered.map(({ plant }) => Number(plant.deliveryFen)).filter(Boolean);
+  if (amounts.length === 0) return null;
+
+  const ends = new Set([Math.min(...amounts), Math.max(...amounts)]);
+  const price = [...ends].map((fen) => format.money(fen)).join(' – ');
+  return (
+    <div className="panel">
+      {t(
+        `Delivery: ${price} for a part that travels alone. Parts that travel together pay its minimum once.`,
+        `送货费：单独送货 ${price}；合并送货时，最低收费只收一次。`,
+      )}
+    </div>
   );
 }
 
@@ -148,6 +170,7 @@ export function AnswerSheet({ storageKey, parts, classIds, priceList, mayFix }: 
   return (
     <div ref={sheet} className="stack enquiry">
       {parts.map(row)}
+      {editable.length === 0 && <SentDelivery parts={parts} />}
       {!editable.some(({ id }) => id === lastPartId) && <ProblemAlert problem={write.problem} />}
       {editable.length > 0 && (
         <section className="panel enquiry-part" aria-label={t('Terms', '报价条件')}>

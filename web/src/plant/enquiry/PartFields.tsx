@@ -18,7 +18,7 @@ import { hasTimes, type PartForm, pricedSteps, type TextName } from './form';
 import { answerOf, hasBlank } from './parts';
 import { type Context, lacks, listedRate } from './read';
 import { SupplyField } from './SupplyField';
-import { totalText } from './total';
+import { useTotalText } from './total';
 import type { PricedPart, PricedQuantity } from './usePriced';
 
 const SIZE_FIELDS = ['shape', 'length', 'width', 'height', 'diameter'];
@@ -91,14 +91,15 @@ function PriceField({
 }: Props & { of: PricedQuantity }): ReactNode {
   const t = useT();
   const format = useFormat();
+  const totalText = useTotalText(props.priced.part);
   const { terms } = props.context;
   const pieces = format.number(quantity);
   const isKnown = totalFen !== undefined && props.priced.faults.isEmpty && terms.faults.isEmpty;
-  const total = isKnown && format.money(totalFen);
+  const total = isKnown && totalText(totalFen);
   const byUse = preview.data && format.money(preview.data.byUseFen);
 
   if (!terms.isFixed)
-    return total && <b>{t(`${pieces} pcs: about ${total} at your rates`, `${pieces} 件：按本厂费率约 ${total}`)}</b>;
+    return total && <b>{t(`${pieces} pcs at your rates: about ${total}`, `${pieces} 件按本厂费率估算：${total}`)}</b>;
   return (
     <TextField
       {...bind(props, `price.${quantity}`)}
@@ -113,7 +114,7 @@ function PriceField({
               ? t(`${byUse} at your rates`, `按本厂费率 ${byUse}`)
               : t('Follows your minutes', '填写工时后自动算出')}
           </div>
-          {total && <b>{totalText(total, props.priced.part, t)}</b>}
+          {total && <b>{total}</b>}
         </>
       }
     />
@@ -196,7 +197,12 @@ export function PartFields(props: Props): ReactNode {
         </div>
       )}
       {!answerOf(part) && part.earlier.length > 0 && (
-        <div className="quoted">{t('Filled in from your last answer. Check it.', '已按上次报价填写，请核对。')}</div>
+        <div className="quoted">
+          {t(
+            'Filled in from your last answer. Check it, as the drawings or the note may have changed.',
+            '已按上次报价填写。图纸或要求可能有改动，请核对。',
+          )}
+        </div>
       )}
       <RouteFields isForPlant />
       <div className="draft-grid">

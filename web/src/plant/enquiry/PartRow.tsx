@@ -16,7 +16,7 @@ import { DeclineDialog } from './DeclineDialog';
 import { answerable, answerOf, hasBlank, isOffered, mayDecline, type Part, type Question } from './parts';
 import { Picture } from './Picture';
 import { Status } from './Status';
-import { totalText } from './total';
+import { useTotalText } from './total';
 
 function Request({ part }: { part: Part }): ReactNode {
   const t = useT();
@@ -61,15 +61,16 @@ function SentAnswer({ part }: { part: Part }): ReactNode {
   const t = useT();
   const format = useFormat();
   const now = useNow();
+  const totalText = useTotalText(part);
   const answer = answerOf(part);
   if (!answer) return <div className="muted">{part.questions[0]!.plant.text}</div>;
 
   const offered = part.questions.find((question) => isOffered(question, now))?.plant;
   function priceOf(question: Question): [string, string] {
-    const { fenPerPiece, estimateFen, order } = question.plant;
+    const { fenPerPiece, estimateFen, deliveryFen, order } = question.plant;
     const each = fenPerPiece ? format.money(fenPerPiece) + t(' per piece', '/件') : t('Pay by use', '按实际工时');
-    const total = format.money(estimateFen);
-    const price = joined(order && each, isOffered(question, now) && estimateFen > 0n && totalText(total, part, t));
+    const total = totalText(estimateFen - deliveryFen);
+    const price = joined(order && each, isOffered(question, now) && estimateFen > 0n && total);
     return [`${format.number(question.quantity)} ${t('pcs', '件')}`, price];
   }
 

@@ -1,6 +1,6 @@
-import { Radio } from 'antd';
+import { Alert, Radio } from 'antd';
 import type { ReactNode } from 'react';
-import { useFulfilmentRules } from '../../api/policy';
+import { useFulfilmentRules, usePolicy } from '../../api/policy';
 import { useT } from '../../i18n';
 import { emptyDraft } from '../../orders/form/draft';
 import { DraftContext, TextField } from '../../orders/form/Field';
@@ -17,6 +17,18 @@ interface Props {
   onChange(terms: Terms): void;
 }
 
+function VatWarning({ parts }: { parts: Part[] }): ReactNode {
+  const t = useT();
+  const vatBp = usePolicy().data?.commercial?.terms?.vatBp;
+  if (!vatBp || !parts[0]?.questions[0]?.plant.lacksVatRate) return null;
+
+  const text = t(
+    'Your company has set no VAT rate, so you are paid only the net amounts. Enter it with your bank details.',
+    '本企业尚未填写开票税率，联盟只付不含税金额。请在“开户信息”中补填。',
+  );
+  return <Alert role="note" type="warning" showIcon title={text} />;
+}
+
 /** How the plant is paid, for how long that holds, and its price for delivery. */
 export function TermsFields({ typed, parts, context, isChecked, onChange }: Props): ReactNode {
   const t = useT();
@@ -24,8 +36,8 @@ export function TermsFields({ typed, parts, context, isChecked, onChange }: Prop
   const mayFix = useFulfilmentRules()?.fairOutcomes;
   const rule = typed.isFixed
     ? t(
-        'Prices include VAT. You are paid VAT at your company’s own rate, and none until that rate is set. You get the piece price for each good piece, however long setup and machining take. Supplies come on top, and parts that travel together pay one delivery. After an hour, you can no longer raise or withdraw a price. If the buyer books, you have accepted the job.',
-        '价格均含税；税额按本企业的开票税率结算，未填税率则只付不含税金额。加工单价含调机，按合格数结算，与实际用时无关；材料、外协和送货另计，一起送的零件只收一次送货费。报价发出一小时后不能再涨价或撤回，需求方下单即视为本厂接单。',
+        'Prices include VAT. You get the piece price for each good piece, however long setup and machining take. Supplies come on top, and parts that travel together pay one delivery. After an hour, you can no longer raise or withdraw a price. If the buyer books, you have accepted the job.',
+        '价格均含税。加工单价含调机，按合格数结算，与实际用时无关；材料、外协和送货另计，一起送的零件只收一次送货费。报价发出一小时后不能再涨价或撤回，需求方下单即视为本厂接单。',
       )
     : t(
         'You are paid for the time used, up to the minutes that you state. Supplies must be on your price list. If the buyer books, you have accepted the job.',
@@ -70,6 +82,7 @@ export function TermsFields({ typed, parts, context, isChecked, onChange }: Prop
         </div>
       )}
       <div className="muted">{rule}</div>
+      <VatWarning parts={parts} />
     </DraftContext>
   );
 }

@@ -85,13 +85,14 @@ export function initialForm(part: Part, classIds: string[]): PartForm {
 
 export function initialTerms(parts: Part[], nowS: number): Terms {
   const answers = parts.flatMap((part) => answerOf(part) ?? []);
+  const withEarlier = [...answers, ...parts.flatMap(({ earlier }) => earlier.map(({ plant }) => plant))];
   // A minute's allowance keeps a slow clock from adding a day.
   const daysLeft = Math.ceil((Number(answers[0]?.validUntilS) - nowS - 60) / DAY_S);
 
   return {
-    isFixed: answers[0]?.fenPerPiece !== 0n,
+    isFixed: withEarlier[0]?.fenPerPiece !== 0n,
     validDays: `${daysLeft > 0 ? Math.min(daysLeft, VALID_DAYS_MAX) : VALID_DAYS}`,
-    delivery: rateText(answers.find(({ prices }) => prices?.delivery)?.prices?.delivery, 'minimumFen'),
+    delivery: rateText(withEarlier.find(({ prices }) => prices?.delivery)?.prices?.delivery, 'minimumFen'),
   };
 }
 

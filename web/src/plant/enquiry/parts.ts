@@ -40,8 +40,9 @@ function currentOf(questions: Question[]): Question[] {
   return current.sort((a, b) => a.quantity - b.quantity);
 }
 
+/** A plant no longer sees the files and the note of an ended enquiry, so they cannot be compared. */
 function workOf({ material, size, details, supplies }: Order): string {
-  return JSON.stringify([material, size, supplies, details?.note, details?.drawings.map(({ sha256 }) => sha256)]);
+  return JSON.stringify([material, size, supplies, details?.partRevision]);
 }
 
 function partOf(all: Question[]): Part {

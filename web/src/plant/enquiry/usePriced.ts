@@ -15,7 +15,7 @@ const STAND_IN_FEN = 100n;
 interface Estimate {
   /** Setup and machining of one piece at the plant's rates. */
   byUseFen: bigint;
-  /** The lot's price without the fixed price and the one-off cost. */
+  /** The lot's price without the fixed price, the one-off cost and the delivery. */
   restFen: bigint;
 }
 
@@ -55,8 +55,8 @@ function previewOf(read: ReadPart, question: Question, isFixed: boolean): UseQue
       { ...request!, preview: true },
       { signal },
     );
-    const { estimateFen } = enquiry!.plants.find(({ plantId }) => plantId === question.plant.plantId)!;
-    return { byUseFen: byUseFenPerPiece, restFen: estimateFen - standInFen * BigInt(question.quantity) };
+    const { estimateFen, deliveryFen } = enquiry!.plants.find(({ plantId }) => plantId === question.plant.plantId)!;
+    return { byUseFen: byUseFenPerPiece, restFen: estimateFen - deliveryFen - standInFen * BigInt(question.quantity) };
   }
 
   return {

@@ -179,7 +179,7 @@ export default function Checkout({ row, isOnly, order, chosen, quote, onClose }:
           {drawings ? t(`Drawings: ${drawings}`, `图纸 ${drawings} 份`) : t('No drawing', '未上传图纸')}
         </div>
         <Notes notes={quote.response?.notes.filter(({ code }) => PLANT_NOTES.includes(code)) ?? []} />
-        <OptionCard option={option} order={order} />
+        <OptionCard option={option} order={order} notes={quote.response?.notes ?? []} />
         {form.fields}
         <Scope order={order} />
         <Terms terms={option.commercialTerms} />

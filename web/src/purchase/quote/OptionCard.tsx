@@ -1,6 +1,6 @@
 import { Button } from 'antd';
 import type { ReactNode } from 'react';
-import { Objective, type Option, type Order } from '../../gen/millpool/v1/booking_pb';
+import { type Note, Objective, type Option, type Order } from '../../gen/millpool/v1/booking_pb';
 import { useT } from '../../i18n';
 import { confidenceText } from '../../learning/confidence';
 import { useFormat } from '../../lib/format';
@@ -17,25 +17,42 @@ const TONES: Partial<Record<Objective, Tone>> = {
   [Objective.GREENEST]: 'good',
 };
 
+/** The forecast trusts the stated times, so its confidence means nothing beside these notes. */
+const SHORT_TIMES = ['TIMES_BELOW_ESTIMATE', 'TIMES_TOO_SHORT'];
+
 interface Props {
   option: Option;
   order: Order;
+  /** Those of its quote. */
+  notes: Note[];
   /** Without it the card has no button. */
   onChoose?: () => void;
   disabled?: boolean;
   hasMadePart?: boolean;
+  isCheapestOnTime?: boolean;
 }
 
-export function OptionCard({ option, order, onChoose, disabled, hasMadePart }: Props): ReactNode {
+export function OptionCard({
+  option,
+  order,
+  notes,
+  onChoose,
+  disabled,
+  hasMadePart,
+  isCheapestOnTime,
+}: Props): ReactNode {
   const [t, format] = [useT(), useFormat()];
   const { quantity, dueS, supplies } = order;
   const wins = winsOf(option);
-  const title = wins.map((objective) => objectiveName(objective, t)).join(', ') || t('Alternative', '其他方案');
+  const plainTitle = isCheapestOnTime ? t('Best price on time', '按期最省') : t('Alternative', '其他方案');
+  const title = wins.map((objective) => objectiveName(objective, t)).join(', ') || plainTitle;
   const subLots = Math.max(...option.assignments.map(({ subLot }) => subLot));
   const total = Number(option.price?.totalFen);
   const planned = format.dateTime(option.likelyByS || option.completesAtS);
-  const confidence = option.confidenceBp > 0 && confidenceText(option.confidenceBp);
+  const isDoubtful = notes.some(({ code }) => SHORT_TIMES.includes(code));
+  const confidence = !isDoubtful && option.confidenceBp > 0 && confidenceText(option.confidenceBp);
   const late = option.promisedByS > dueS && format.duration(option.promisedByS - dueS);
+
   return (
     <article className="option-card" aria-label={title}>
       <div className="badges">
@@ -58,6 +75,7 @@ export function OptionCard({ option, order, onChoose, disabled, hasMadePart }: P
         <div>
           <div className="muted">{promiseName(supplies?.delivery, t)}</div>
           <strong className="promise">{format.dateTime(option.promisedByS)}</strong>
+          {isDoubtful && <div className="muted">{t('If your times are right', '前提是所填工时无误')}</div>}
           {confidence && <div className="muted">{t(`${confidence} confidence`, `按期把握 ${confidence}`)}</div>}
           <div className="muted planned">
             {t(

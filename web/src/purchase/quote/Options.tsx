@@ -1,28 +1,32 @@
 import type { ReactNode } from 'react';
-import type { Option, Order } from '../../gen/millpool/v1/booking_pb';
+import type { Note, Option, Order } from '../../gen/millpool/v1/booking_pb';
 import { useT } from '../../i18n';
 import { Scope } from '../../orders/Scope';
 import { makersOption } from '../../parts/preference';
-import { objectiveName, OBJECTIVES, winsOf } from './objectives';
+import { cheapestOnTime, objectiveName, OBJECTIVES, winsOf } from './objectives';
 import { OptionCard } from './OptionCard';
 
 interface Props {
   options: Option[];
   order: Order;
+  notes: Note[];
   disabled: boolean;
   onChoose: (option: Option) => void;
 }
 
 /** The fastest, cheapest and greenest options side by side, and the compromises between them folded away. */
-export function Options({ options, order, disabled, onChoose }: Props): ReactNode {
+export function Options({ options, order, notes, disabled, onChoose }: Props): ReactNode {
   const t = useT();
   const familiar = makersOption(options, order);
   const best = OBJECTIVES.map((objective) => options.find((option) => winsOf(option).includes(objective)));
-  const winners = [...new Set([familiar, ...best].flatMap((option) => option ?? []))];
+  const punctual = cheapestOnTime(options, order.dueS);
+  const winners = [...new Set([familiar, ...best, punctual].flatMap((option) => option ?? []))];
   const others = options.filter((option) => !winners.includes(option));
+
   const several = winners.map(winsOf).find((objectives) => objectives.length > 1);
   const wins = (several ?? []).map((objective) => objectiveName(objective, t));
   const list = new Intl.ListFormat(t('en-GB', 'zh-CN')).format(wins).toLowerCase();
+
   const cards = (shown: Option[]): ReactNode => (
     <div className="option-cards">
       {shown.map((option, index) => (
@@ -30,7 +34,9 @@ export function Options({ options, order, disabled, onChoose }: Props): ReactNod
           key={index}
           option={option}
           order={order}
+          notes={notes}
           hasMadePart={option === familiar}
+          isCheapestOnTime={option === punctual}
           disabled={disabled}
           onChoose={() => onChoose(option)}
         />

@@ -82,7 +82,13 @@ function Result({ quote, isUploading, onChoose }: Props): ReactNode {
   return (
     <>
       <Notes notes={doubts} />
-      <Options options={options} order={asked.order} disabled={!isCurrent || isUploading} onChoose={onChoose} />
+      <Options
+        options={options}
+        notes={notes}
+        order={asked.order}
+        disabled={!isCurrent || isUploading}
+        onChoose={onChoose}
+      />
       {isUploading && (
         <div className="muted">
           {t('You can choose once the drawings are uploaded.', '图纸上传完成后即可选择方案。')}

@@ -19,3 +19,10 @@ export function objectiveName(objective: Objective, t: Translate): string {
 export function objectiveOf({ bestFor }: Option): Objective {
   return bestFor.includes(Objective.CHEAPEST) ? Objective.CHEAPEST : (bestFor[0] ?? Objective.CHEAPEST);
 }
+
+/** What a row gets unless the buyer chooses. It differs from the cheapest option if that one is late. */
+export function cheapestOnTime(options: Option[], dueS: bigint): Option | undefined {
+  const onTime = options.filter(({ promisedByS }) => promisedByS <= dueS);
+  const cheapest = onTime.find(({ bestFor }) => bestFor.includes(Objective.CHEAPEST));
+  return cheapest ?? onTime.sort((a, b) => Number(a.price!.totalFen - b.price!.totalFen))[0];
+}

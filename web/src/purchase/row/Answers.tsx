@@ -49,6 +49,15 @@ function AnswerTerms({
   );
 }
 
+/** Each plant's newest response. Asking more plants opens a further enquiry. */
+function askedPlants(enquiries: Enquiry[], quantity: number): (AskedPlant & Pick<Enquiry, 'answerByS'>)[] {
+  const all = enquiries
+    .filter(({ order, isOpen }) => isOpen && order?.quantity === quantity)
+    .flatMap(({ plants, answerByS }) => plants.map((plant) => ({ ...plant, answerByS })));
+
+  return all.filter((plant) => plant === all.find(({ plantId }) => plantId === plant.plantId));
+}
+
 /** What each plant has said about a row's chosen quantity. */
 export default function Answers({ row, enquiries, line, answers }: Props): ReactNode {
   const t = useT();
@@ -56,16 +65,13 @@ export default function Answers({ row, enquiries, line, answers }: Props): React
   const editor = useRowEditor(row.key);
   const open = useOpenDialog();
   const { quantity, dueS } = editor.storedRow(row)!.order!;
-  const enquiry = enquiries.find(({ order }) => order?.quantity === quantity);
-  if (!enquiry) return null;
+  const plants = askedPlants(enquiries, quantity);
+  if (plants.length === 0) return null;
 
-  const valid = enquiry.plants.filter(
-    ({ stage, validUntilS }) => enquiry.isOpen && stage === EnquiryStage.ANSWERED && validUntilS > nowS(),
-  );
-  const others = enquiry.plants.filter((plant) => !valid.includes(plant));
+  const valid = plants.filter(({ stage, validUntilS }) => stage === EnquiryStage.ANSWERED && validUntilS > nowS());
+  const others = plants.filter((plant) => !valid.includes(plant));
   const isChoiceValid = valid.some(({ plantId }) => plantId === row.plantId);
   const chosenId = isChoiceValid ? row.plantId : line && chosenOf(line).plants[0]?.id;
-  const answerBy = format.dateTime(enquiry.answerByS);
 
   function tile(plant: AskedPlant): ReactNode {
     const { plantId } = plant;
@@ -104,21 +110,23 @@ export default function Answers({ row, enquiries, line, answers }: Props): React
           {valid.map(tile)}
         </div>
       )}
-      {others.map(({ plantId, plantName, stage, text }) => (
+      {others.map(({ plantId, plantName, stage, text, answerByS }) => (
         <div key={plantId} className="row">
           {plantName}
           {stage === EnquiryStage.ANSWERED ? (
-            t(': its answer has ended', '：报价已失效')
+            t(': its answer has expired', '：报价已过期')
           ) : (
             <PlantStatus stage={stage} />
           )}
           <span className="muted">
-            {stage === EnquiryStage.ASKED ? t(`Answers by ${answerBy}`, `${answerBy} 前回复`) : text}
+            {stage === EnquiryStage.ASKED
+              ? t(`Answers by ${format.dateTime(answerByS)}`, `${format.dateTime(answerByS)} 前回复`)
+              : text}
           </span>
         </div>
       ))}
-      {editor.isSent(row) && (
-        <div className="row-files">
+      <div className="row-files">
+        {editor.isSent(row) && (
           <button
             type="button"
             className="text-button"
@@ -126,15 +134,15 @@ export default function Answers({ row, enquiries, line, answers }: Props): React
           >
             {t('Ask more plants', '追加询价')}
           </button>
-          <button
-            type="button"
-            className="text-button"
-            onClick={() => open((close) => <CloseDialog enquiries={enquiries} onClose={close} />)}
-          >
-            {t('Close the enquiry', '关闭询价')}
-          </button>
-        </div>
-      )}
+        )}
+        <button
+          type="button"
+          className="text-button"
+          onClick={() => open((close) => <CloseDialog enquiries={enquiries} onClose={close} />)}
+        >
+          {t('Close the enquiry', '关闭询价')}
+        </button>
+      </div>
     </>
   );
 }

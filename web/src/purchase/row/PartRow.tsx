@@ -70,7 +70,9 @@ export const PartRow = memo(function PartRow({ row, position, prices, isCancelle
   const name = draft.part.trim() || t(`Part ${position}`, `零件 ${position}`);
   const model = draft.drawings.find((file) => isModel(file.name));
   const line = isBooked ? undefined : prices?.lines.find(({ rowId }) => rowId === row.id);
-  const cardsSayAll = !isSent && editor.rows.length === 1 && reading.quantities.length === 0;
+  const mayHaveNotes = draft.drawings.length > 0 || stored?.hasOutdatedEnquiry || !!stored?.answerExpiredAtS;
+  const sharesTrip = order?.supplies?.delivery && line?.chosenOption?.assignments.some(({ subLot }) => subLot > 1);
+  const cardsSayAll = !isSent && !sharesTrip && editor.rows.length === 1 && reading.quantities.length === 0;
 
   return (
     <section id={`row-${row.id}`} className="panel purchase-row" aria-label={name}>
@@ -95,9 +97,7 @@ export const PartRow = memo(function PartRow({ row, position, prices, isCancelle
             {isSent && <SentPart stored={stored!} line={line} isChanging={isChanging} isCancelled={isCancelled} />}
           </Suspense>
           {(!isSent || isChanging) && <RowFields row={row} />}
-          <Suspense>
-            {!isSent && (draft.drawings.length > 0 || stored?.hasOutdatedEnquiry) && <RowNotes row={row} />}
-          </Suspense>
+          <Suspense>{!isSent && mayHaveNotes && <RowNotes row={row} />}</Suspense>
           <Suspense>
             {model && !isBooked && <ModelEstimate row={row} file={model} reading={reading} isPriced={!!line} />}
           </Suspense>

@@ -69,6 +69,7 @@ export function RowFields({ row }: { row: Row }): ReactNode {
         <DraftField name="due" label={t('Due date', '期望交期')} kind="date" />
       </div>
       <FillOthers row={row} />
+
       <div className="row-files">
         <FileList
           drawings={draft.drawings}
@@ -88,6 +89,7 @@ export function RowFields({ row }: { row: Row }): ReactNode {
           {t('Attach files', '添加附件')}
         </label>
       </div>
+
       <div className="row-folds">
         {folds.map(({ name, title }) => (
           <button

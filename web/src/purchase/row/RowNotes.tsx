@@ -1,12 +1,39 @@
 import { Alert, Button } from 'antd';
-import type { ReactNode } from 'react';
+import { lazy, type ReactNode } from 'react';
 import { useT } from '../../i18n';
 import { isModel } from '../../inspect/files';
+import { useFormat } from '../../lib/format';
+import { useOpenDialog } from '../../ui/DialogHost';
 import { useEditor } from '../context';
+import { readRow } from '../model/reading';
 import type { Row } from '../model/row';
+
+const AskDialog = lazy(() => import('../AskDialog'));
 
 function Note({ text, children }: { text: string; children?: ReactNode }): ReactNode {
   return <Alert role="note" type="warning" title={text} description={children} />;
+}
+
+function Expired({ row }: { row: Row }): ReactNode {
+  const t = useT();
+  const format = useFormat();
+  const editor = useEditor();
+  const open = useOpenDialog();
+  const expiredAtS = editor.storedRow(row)?.answerExpiredAtS;
+  if (!expiredAtS) return null;
+
+  const time = format.dateTime(expiredAtS);
+  const { isAskable } = readRow(row, editor.alliance, t);
+  return (
+    <Note text={t(`The last answer expired on ${time}.`, `工厂的报价已于 ${time} 过期。`)}>
+      <div className="row">
+        <Button disabled={!isAskable} onClick={() => open((close) => <AskDialog keys={[row.key]} onClose={close} />)}>
+          {t('Ask again', '重新询价')}
+        </Button>
+        {!isAskable && t('First correct the fields above.', '请先更正上方的内容。')}
+      </div>
+    </Note>
+  );
 }
 
 /** What a buyer could overlook about a row that is not with plants. */
@@ -18,6 +45,7 @@ export default function RowNotes({ row }: { row: Row }): ReactNode {
 
   return (
     <>
+      <Expired row={row} />
       {namesake && (
         <Note
           text={t(

@@ -54,8 +54,14 @@ export default function RowPrice({ row, line }: { row: Row; line: PricedLine }):
             </span>
           </div>
           <div className="small-print">
-            <Included order={line.order!} price={chosen.price} />
+            <Included order={line.order!} tier={chosen} />
             <QuotedPlants plants={chosen.plants} />
+            {!editor.isSent(row) &&
+              asTyped.supplies?.delivery &&
+              t(
+                'Lots that travel together share a delivery and its date, so this can differ from the options.',
+                '合并送货只收一次送货费并同日到货，因此可能与单个方案的价格和日期不同。',
+              )}
           </div>
         </div>
       )}

@@ -22,6 +22,7 @@ export function RowStatus({ row, hasTimes, line, isCancelled }: Props): ReactNod
   const format = useFormat();
   const stored = useRowEditor(row.key).storedRow(row);
   const stage = stored?.stage;
+  const hasExpired = !!stored?.answerExpiredAtS;
 
   const isFromPlant = stage === RowStage.ANSWERED || bookedAnswerOf(stored);
   const source = isFromPlant ? TimesSource.PLANT : hasTimes && row.timesSource;
@@ -32,9 +33,12 @@ export function RowStatus({ row, hasTimes, line, isCancelled }: Props): ReactNod
       {isCancelled && <Pill>{t('Cancelled', '已取消')}</Pill>}
       {stage === RowStage.BOOKED && !isCancelled && <Pill tone="good">{t('Booked', '已下单')}</Pill>}
       {stage === RowStage.ASKED && <Pill tone="info">{t('Waiting for plants', '等待工厂报价')}</Pill>}
+      {hasExpired && <Pill tone="warning">{t('Answer expired', '报价已过期')}</Pill>}
       {until && <Pill tone="good">{t(`Confirmed until ${until}`, `已确认，有效至 ${until}`)}</Pill>}
       {source && <Pill>{sourceText(source, t)}</Pill>}
-      {!source && stage !== RowStage.ASKED && <Pill>{t('A plant will state the times', '工时待工厂核定')}</Pill>}
+      {!source && !hasExpired && stage !== RowStage.ASKED && (
+        <Pill>{t('A plant will state the times', '工时待工厂核定')}</Pill>
+      )}
     </div>
   );
 }

@@ -99,7 +99,7 @@ function Guide(): ReactNode {
   );
 }
 
-/** A spreadsheet's orders, in place of the purchase's rows. Orders with the same number become one purchase. */
+/** A spreadsheet's orders, in place of the purchase's rows. */
 export default function TableOrders(): ReactNode {
   const [t, files, [params, setParams]] = [useT(), useStore(dropped), useSearchParams()];
   const listId = params.get('list');
