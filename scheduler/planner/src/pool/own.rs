@@ -34,11 +34,13 @@ impl Pool {
 
     /// Moves the cut on some machines. The others must not be used afterwards.
     pub(crate) fn cut_own_work(&mut self, cut: i64, machines: &[usize]) {
-        if std::mem::replace(&mut self.cut, cut) != cut {
-            for &m in machines {
-                if self.has_own_work(m) {
-                    self.replace(m, self.stations[m].clone());
-                }
+        let old = std::mem::replace(&mut self.cut, cut);
+        let steps_before = |line: &[Held], cut: i64| line.partition_point(|held| held.planned.start < cut);
+        let differs = |line: &[Held]| steps_before(line, old) != steps_before(line, cut);
+
+        for &m in machines.iter().filter(|_| old != cut) {
+            if self.has_own_work(m) && self.own[m].as_deref().is_some_and(differs) {
+                self.replace(m, self.stations[m].clone());
             }
         }
     }
