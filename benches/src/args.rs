@@ -39,7 +39,7 @@ pub(crate) struct Args {
     #[arg(long, conflicts_with_all = ["endpoints", "replay", "own_orders"])]
     pub(crate) preset: bool,
     /// Use the recommended preset, with own orders, overtime, and material and delivery in every third order
-    #[arg(long, conflicts_with_all = ["endpoints", "replay", "own_orders", "offer_overtime", "ledger"])]
+    #[arg(long, conflicts_with_all = ["endpoints", "replay", "own_orders", "offer_overtime", "ledger", "rush", "feeds", "live", "late_quotes"])]
     pub(crate) everyday: bool,
     /// When the solver runs: never (off), five seconds in every ten (usual), or continuously (always)
     #[arg(long, value_name = "WHEN", default_value = "usual")]

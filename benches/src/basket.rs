@@ -30,8 +30,9 @@ pub(crate) async fn run(
 ) -> anyhow::Result<()> {
     setup::wait_for_format(&stage.client("operator:load", 0)?, FORMAT_WAIT).await?;
     let (client, start_s) = (stage.client(TOKEN, 0)?, stage.alliance.blueprint.start_s);
-    let mut orders =
-        Orders::new(args.seed, 0, start_s, "basket").with_operations(args.operations.or(Some(3)));
+    let mut orders = Orders::new(args.seed, 0, start_s, "basket")
+        .with_supplies(args.everyday)
+        .with_operations(args.operations.or(Some(3)));
     let mut next =
         || Some(Order { quantity: CHOSEN, release_s: 0, due_s: start_s + DUE_IN_S, ..orders.order() });
     let mut booked = 0;

@@ -195,8 +195,10 @@ impl Known {
         }
     }
 
+    /// The pool's work on all dispatch lists.
     fn items(&self) -> impl Iterator<Item = &DispatchItem> {
-        self.lists.iter().filter_map(|kept| kept.list.as_ref()).flat_map(|list| &list.items)
+        let lists = self.lists.iter().filter_map(|kept| kept.list.as_ref());
+        lists.flat_map(|list| &list.items).filter(|item| item.own.is_none())
     }
 
     /// Machine after machine, those that have work while they would be out.

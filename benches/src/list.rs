@@ -39,8 +39,9 @@ pub(crate) async fn run(args: &Args, count: usize, results: &mut Results) -> any
 
 /// Three operations of about two hours each. From the fifth day on, one order per machine is due every 30 hours.
 fn orders(args: &Args, count: usize, release_s: i64) -> Vec<ListedOrder> {
-    let mut source =
-        Orders::new(args.seed, 0, release_s, "list").with_operations(args.operations.or(Some(3)));
+    let mut source = Orders::new(args.seed, 0, release_s, "list")
+        .with_supplies(args.everyday)
+        .with_operations(args.operations.or(Some(3)));
     let listed = |n: usize| {
         let due_s = release_s + 5 * DAY_S + (n * 30 * 3600 / args.machines) as i64;
         let order = Order { quantity: 55, release_s, due_s, ..source.order() };

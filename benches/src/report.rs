@@ -21,6 +21,8 @@ pub(crate) struct Results {
     solver: Option<Solver>,
     /// Whether clients preferred the leader.
     leader_preferred: bool,
+    /// Whether the alliance had the preset, own orders, overtime and supplies.
+    everyday: bool,
     /// One a measurement.
     measurements: Vec<Measurement>,
     /// One a number of clients and repeat: etcd's puts, and bookings.
@@ -90,10 +92,11 @@ impl Results {
             operations: args.operations,
             solver: (args.beside != Some(Beside::Solver)).then_some(args.solver),
             leader_preferred: !args.spread,
+            everyday: args.everyday,
             measurements: Vec::new(),
             pairs: Vec::new(),
             failovers: Vec::new(),
-            notes: Vec::new(),
+            notes: args.coordinator.iter().map(|file| format!("coordinator: {}", file.display())).collect(),
             targets: Vec::new(),
         }
     }
@@ -165,6 +168,9 @@ pub(crate) fn table(results: &Results) -> String {
     }
     if !results.failovers.is_empty() {
         text.push(failovers(&results.failovers));
+    }
+    if results.everyday {
+        text.push("with the recommended preset, own orders, overtime and supplies".to_owned());
     }
     text.extend(results.notes.iter().map(|note| label(note)));
     text.extend(results.targets.iter().map(Outcome::to_string));

@@ -26,8 +26,9 @@ pub(crate) async fn run(
     let (operator, buyer) = (stage.client("operator:load", 0)?, stage.client("buyer:todo", 0)?);
     setup::wait_for_format(&operator, Duration::from_secs(30)).await?;
     setup::apply_preset(&operator).await?;
-    let mut orders =
-        Orders::new(args.seed, 0, stage.alliance.blueprint.start_s, "todo").with_operations(args.operations);
+    let mut orders = Orders::new(args.seed, 0, stage.alliance.blueprint.start_s, "todo")
+        .with_supplies(args.everyday)
+        .with_operations(args.operations);
     let bookings = stream::iter(0..count).map(|_| {
         let mut request = orders.request();
         request.order.get_or_insert_default().options =

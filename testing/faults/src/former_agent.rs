@@ -101,6 +101,7 @@ impl FormerAgent {
         self.console(&["finish", machine, "--good", "1"]).await?;
 
         until(async || {
+            confirm_reports(stage).await?;
             let request = v1::GetBookingRequest { booking_id: booking_id.into(), ..Default::default() };
             let status = stage.operator.get_booking(request).await?.booking.unwrap_or_default().status();
             ensure!(status == v1::BookingStatus::Completed, "{booking_id} is {status:?}");
@@ -164,6 +165,25 @@ async fn book(stage: &mut Stage, model: &v1::Machine, machine: &str) -> Result<S
     let booking = buyer.book(request.clone()).await?.booking.context("no booking")?;
     stage.book().ledger.booked(BUYER, request, &booking);
     Ok(booking.id)
+}
+
+/// A finish within a minute of its start waits for the plant's confirmation.
+async fn confirm_reports(stage: &Stage) -> Result<()> {
+    let member = stage.cluster.client(&format!("member:{}", stage.alliance.plants[0].member_id), 0)?;
+    let page = Some(v1::Page { size: 200, ..Default::default() });
+    let request = v1::ListTodosRequest { plant_id: NAME.into(), page, ..Default::default() };
+    let todos = member.list_todos(request).await?.todos;
+
+    for todo in todos.into_iter().filter(|todo| todo.kind() == v1::TodoKind::ConfirmReport) {
+        let request = v1::ActRequest {
+            booking_id: todo.booking_id,
+            subject_id: todo.subject_id,
+            action: v1::Action::ConfirmReport.into(),
+            ..Default::default()
+        };
+        member.act(request).await?;
+    }
+    Ok(())
 }
 
 async fn until(attempt: impl AsyncFn() -> Result<()>) -> Result<()> {
