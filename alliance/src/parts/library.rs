@@ -75,6 +75,20 @@ impl Order {
             .map_or(("", ""), |details| (details.part.as_str(), details.part_revision.as_str()))
     }
 
+    /// The number of its purchase. This is its reference, without the ` PART` or ` PART #LINE` that tells the lines of one
+    /// spreadsheet order apart.
+    #[doc(hidden)]
+    pub fn purchase_number(&self) -> &str {
+        let mut number = self.reference.trim();
+        let Some(details) = &self.details else { return number };
+
+        for (separator, name) in [(" #", &details.line), (" ", &details.part)] {
+            let head = number.strip_suffix(name.as_str()).and_then(|head| head.strip_suffix(separator));
+            number = head.filter(|_| !name.is_empty()).unwrap_or(number);
+        }
+        number.trim_end()
+    }
+
     /// The plants that it prefers.
     #[doc(hidden)]
     pub fn preferred_plants(&self) -> &[PlantId] {

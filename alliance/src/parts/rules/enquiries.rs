@@ -274,12 +274,20 @@ impl State {
                 self.close_enquiry(enquiry);
                 continue;
             }
+
+            let awaits_expiry = self.format >= Format::V19
+                && self.last_expiry(&enquiry).is_some_and(|at| !has_reported_expiry(&enquiry, at));
             for asked in enquiry.plants.iter_mut().filter(|asked| asked.takes_part()) {
                 if !(self.plant_takes_new_work(&asked.plant)
                     && self.buyer_admits(&enquiry.buyer, &asked.member))
                 {
                     (asked.stage, asked.order, asked.text) = (EnquiryStage::Unanswered, None, String::new());
                 }
+            }
+
+            // The remaining answers may expire sooner.
+            if let Some(at) = self.last_expiry(&enquiry).filter(|_| awaits_expiry) {
+                enquiry.next_timeout = enquiry.next_timeout.min(at.max(enquiry.answer_by));
             }
             self.parts.put_enquiry(Arc::new(enquiry));
         }
@@ -313,7 +321,9 @@ impl State {
         let due: Vec<Enquiry> = due.filter_map(|(_, id)| Some(Enquiry::clone(self.enquiry(id)?))).collect();
         for mut enquiry in due {
             let expiry = self.last_expiry(&enquiry).filter(|_| self.format >= Format::V19);
-            if expiry.is_some_and(|at| at <= self.now && !has_reported_expiry(&enquiry, at)) {
+            if expiry.is_some_and(|at| at <= self.now && !has_reported_expiry(&enquiry, at))
+                && !self.is_outlasted(&enquiry)
+            {
                 self.alert_of_expiry(&enquiry);
             }
 
@@ -353,6 +363,21 @@ impl State {
         answered.map(|asked| self.answer_valid_until(enquiry, &asked.plant)).max()
     }
 
+    /// Whether another enquiry for the same part of a purchase has an answer that holds for longer.
+    fn is_outlasted(&self, enquiry: &Enquiry) -> bool {
+        let order = &enquiry.order;
+        let is_same_part = |other: &Order| {
+            other.reference == order.reference
+                && other.part_name() == order.part_name()
+                && other.size == order.size
+        };
+
+        self.enquiries_of(&Account::Buyer(enquiry.buyer.clone()))
+            .into_iter()
+            .filter(|other| !other.is_closed && is_same_part(&other.order))
+            .any(|other| self.last_expiry(other) > self.last_expiry(enquiry))
+    }
+
     /// People hear of it once a day for all parts that were sent together.
     fn alert_of_expiry(&mut self, enquiry: &Enquiry) {
         let summary = msg!(
@@ -369,8 +394,11 @@ impl State {
         let is_known = self
             .sent_with(enquiry)
             .filter(|other| !other.is_closed || other.has_run_out(self.now))
-            .filter_map(|other| self.last_expiry(other).filter(|at| has_reported_expiry(other, *at)))
-            .any(|at| own_expiry - at < DAY_S);
+            .filter(|other| {
+                self.last_expiry(other)
+                    .is_some_and(|at| has_reported_expiry(other, at) && own_expiry - at < DAY_S)
+            })
+            .any(|other| !self.is_outlasted(other));
 
         if is_known {
             self.alert_programs(&buyer, &summary, fill);

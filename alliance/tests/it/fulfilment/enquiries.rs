@@ -185,28 +185,62 @@ fn both_sides_are_alerted() {
     assert_eq!(alerts("bo"), ["event-enquiry-answered", "event-enquiry-unanswered", "event-enquiry-expired"]);
 }
 
+fn answer_for(shop: &mut Shop, enquiry: &str, plant: &str, valid_days: u32) {
+    let answer = PlantAnswer {
+        enquiry: enquiry.into(),
+        plant: PlantId::trusted(plant),
+        work: Some(shaft(1).into()),
+        one_off_fen: 0,
+        text: String::new(),
+    };
+    let command = Command::Parts(PartCommand::Answer(answer).into());
+    let priced = Priced { command, fen_per_piece: 500, rates: Default::default(), valid_days };
+    shop.run(plant, Command::carrying(Extension::Priced(priced.into()))).unwrap();
+}
+
+fn expiry_alerts_by(shop: &mut Shop, day: i64) -> usize {
+    shop.until(MONDAY + day * DAY);
+    shop.alliance
+        .state
+        .alerts_after(&account("bo"), 0)
+        .filter(|it| it.summary.id() == "event-enquiry-expired")
+        .count()
+}
+
+#[test]
+fn only_the_last_answer_for_a_part_alerts_when_it_expires() {
+    let mut shop = with_email(super::fair::fair(Default::default()));
+    for (id, plant, days) in [("q1", "a", 6), ("q2", "b", 12)] {
+        ask(&mut shop, id, &[plant]).unwrap();
+        answer_for(&mut shop, id, plant, days);
+    }
+
+    assert_eq!([7, 13].map(|day| expiry_alerts_by(&mut shop, day)), [0, 1]);
+}
+
+#[test]
+fn an_expiry_is_reported_after_a_longer_answer_was_removed() {
+    let mut shop = with_email(super::fair::fair(Default::default()));
+    ask(&mut shop, "q1", &["a", "b"]).unwrap();
+    answer_for(&mut shop, "q1", "a", 6);
+    answer_for(&mut shop, "q1", "b", 12);
+    shop.until(MONDAY + 4 * DAY);
+
+    let Caller { role, id } = who("b");
+    shop.run("op", Command::RevokePrincipal { role, id }).unwrap();
+
+    assert_eq!([5, 7, 20].map(|day| expiry_alerts_by(&mut shop, day)), [0, 1, 1]);
+}
+
 #[test]
 fn the_buyer_hears_once_when_the_answers_of_a_purchase_expire() {
     let mut shop = with_email(super::fair::fair(Default::default()));
     for id in ["q1", "q2"] {
         ask(&mut shop, id, &["a"]).unwrap();
-        let answer = PlantAnswer {
-            enquiry: id.into(),
-            plant: PlantId::trusted("a"),
-            work: Some(shaft(1).into()),
-            one_off_fen: 0,
-            text: String::new(),
-        };
-        let command = Command::Parts(PartCommand::Answer(answer).into());
-        let priced = Priced { command, fen_per_piece: 500, rates: Default::default(), valid_days: 5 };
-        shop.run("a", Command::carrying(Extension::Priced(priced.into()))).unwrap();
+        answer_for(&mut shop, id, "a", 5);
     }
 
-    for (days, count) in [(4, 0), (6, 1), (20, 1)] {
-        shop.until(MONDAY + days * DAY);
-        let alerts = shop.alliance.state.alerts_after(&account("bo"), 0);
-        assert_eq!(alerts.filter(|it| it.summary.id() == "event-enquiry-expired").count(), count, "{days}");
-    }
+    assert_eq!([4, 6, 20].map(|day| expiry_alerts_by(&mut shop, day)), [0, 1, 1]);
 }
 
 #[test]
