@@ -104,6 +104,21 @@ test('a purchase is priced, sent, received and billed as one delivery', async ({
   expect(fees.map(({ amountFen }) => amountFen)).toEqual([6000n]);
 });
 
+test('the lines of a spreadsheet order share a delivery and its note', async ({ page }) => {
+  const bookings = [];
+  for (const part of PARTS) bookings.push(await book(cluster, token, { ...line(part), reference: `PO-2701 ${part}` }));
+  expect(bookings.map(({ promise }) => promise!.price!.supplies?.deliveryFen ?? 0n)).toEqual([6000n, 0n, 0n]);
+  for (const booking of bookings) await make(booking);
+
+  await openAs(page, cluster, PLANNER);
+  await (await todo(page, 'Send finished parts')).getByRole('link', { name: 'Delivery note' }).click();
+  await expect(page.getByRole('row')).toContainText(PARTS);
+  await expect(page.getByText('PO-2701', { exact: true })).toBeVisible();
+
+  await openAs(page, cluster, BUYER, '/orders');
+  await expect(page.getByText('PO-2701', { exact: true })).toHaveCount(1);
+});
+
 test('a delivery is signed for with missing pieces, survives a lost response, and is inspected later', async ({
   page,
 }) => {

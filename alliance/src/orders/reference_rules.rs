@@ -13,13 +13,21 @@ impl State {
     /// The first lots of all buyers' bookings with this reference, by id.
     #[doc(hidden)]
     pub fn bookings_by_reference<'a>(&'a self, reference: &'a str) -> impl Iterator<Item = &'a Arc<Booking>> {
-        let key = reference_key(reference);
+        self.indexed_under(reference).filter(move |lot| lot.order.reference.trim() == reference.trim())
+    }
+
+    /// The same for the purchase number of an order.
+    #[doc(hidden)]
+    pub fn bookings_by_purchase<'a>(&'a self, order: &'a Order) -> impl Iterator<Item = &'a Arc<Booking>> {
+        let number = order.purchase_number();
+        self.indexed_under(number).filter(move |lot| lot.order.purchase_number() == number)
+    }
+
+    fn indexed_under(&self, name: &str) -> impl Iterator<Item = &Arc<Booking>> {
+        let key = reference_key(name);
         let indexed = self.orders.references.range((key, BookingId::numbered(0))..);
 
-        indexed
-            .take_while(move |(other, _)| *other == key)
-            .filter_map(|(_, id)| self.bookings().get(id))
-            .filter(move |lot| lot.order.reference.trim() == reference.trim())
+        indexed.take_while(move |(other, _)| *other == key).filter_map(|(_, id)| self.bookings().get(id))
     }
 
     /// Refuses an order whose reference and line its buyer has booked.

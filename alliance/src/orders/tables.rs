@@ -17,7 +17,7 @@ tables! {
         open: Index<BookingId>,
         over: Index<Over>,
         of_buyer: Index<(PrincipalId, BookingId)>,
-        /// The first lots that have a reference, by its key.
+        /// The first lots that have a reference, by its key and by that of their purchase number.
         references: Index<(u64, BookingId)>,
         holds: Index<(i64, BookingId)>,
         begun: Index<(MachineId, BookingId, u32)>,
@@ -29,22 +29,34 @@ pub(super) fn reference_key(reference: &str) -> u64 {
     checksum(&reference.trim().to_owned())
 }
 
+fn names(booking: &Booking) -> [&str; 2] {
+    [booking.order.reference.trim(), booking.order.purchase_number()]
+}
+
+fn keys(booking: &Booking) -> impl Iterator<Item = (u64, BookingId)> {
+    let [reference, purchase] = names(booking);
+    let distinct = std::iter::once(reference).chain((purchase != reference).then_some(purchase));
+
+    distinct.filter(|name| !name.is_empty()).map(|name| (reference_key(name), booking.id))
+}
+
 impl Tables {
     pub(super) fn unindex_reference(&mut self, booking: &Booking) {
-        self.references.take(&(reference_key(&booking.order.reference), booking.id));
+        for key in keys(booking) {
+            self.references.take(&key);
+        }
     }
 
     fn index_reference(&mut self, old: Option<&Booking>, booking: &Booking) {
-        let reference = &booking.order.reference;
-        if booking.id.lot() != 0 || old.is_some_and(|old| old.order.reference == *reference) {
+        if booking.id.lot() != 0 || old.is_some_and(|old| names(old) == names(booking)) {
             return;
         }
 
         if let Some(old) = old {
             self.unindex_reference(old);
         }
-        if !reference.trim().is_empty() {
-            self.references.add((reference_key(reference), booking.id));
+        for key in keys(booking) {
+            self.references.add(key);
         }
     }
 

@@ -1,6 +1,6 @@
 //! Joining and leaving shared deliveries.
 //!
-//! Orders share one if they have the same buyer, reference and address, end at the same plant, and are promised for the same day.
+//! Orders share one if they have the same buyer, purchase and address, end at the same plant, and are promised for the same day.
 //! It is due at the earliest of their promises, so the plan must have all of them ready for that. Sub-lots can also join
 //! their order's first lot.
 
@@ -37,7 +37,7 @@ fn address(order: &Order) -> &str {
 }
 
 fn has_same_destination(a: &Order, b: &Order) -> bool {
-    a.reference.trim() == b.reference.trim() && address(a) == address(b)
+    a.purchase_number() == b.purchase_number() && address(a) == address(b)
 }
 
 /// Sets the delivery of `quantity` pieces, which may be a part of those that were priced.
@@ -66,6 +66,8 @@ impl State {
         let old_payers = self.joined_payers(id);
         if has_shared {
             self.leave_deliveries(id);
+            // Its sub-lots can join the first lot only if that pays a whole minimum.
+            self.set_delivery_pay(&lots[0], self.lone_delivery_fen(&lots[0]));
         }
 
         // The first lot comes last, because it also pays for the deliveries that no lot has rejoined.
@@ -164,7 +166,7 @@ impl State {
                 && self.delivering_plant(other) == Some(plant)
         };
 
-        self.bookings_by_reference(&lot.order.reference)
+        self.bookings_by_purchase(&lot.order)
             .filter(|other| other.id != lot.id.whole() && self.has_lines(other.id))
             .chain(self.bookings().get(&lot.id.whole()))
             .filter(goes_along)

@@ -21,7 +21,7 @@ use std::path::PathBuf;
     after_long_help = AFTER_HELP
 )]
 pub(crate) struct Flags {
-    /// Configuration file (TOML). The agent's README describes its settings.
+    /// Configuration file (TOML). The agent guide describes its settings.
     #[arg(
         long,
         short,

@@ -9,11 +9,15 @@ export interface Entry {
   isLine?: boolean;
 }
 
-/** Groups orders with the same reference. `bookings` are oldest first, and the result is newest first. */
+export function purchaseOf(booking: Booking): string {
+  return booking.purchaseNumber || booking.order!.reference.trim();
+}
+
+/** Groups the orders of each purchase. `bookings` are oldest first, and the result is newest first. */
 export function byPurchase(bookings: Booking[]): Entry[] {
   const groups = new Map<string, Entry['bookings']>();
   for (const booking of [...bookings].reverse()) {
-    const reference = booking.order!.reference.trim();
+    const reference = purchaseOf(booking);
     const key = reference ? `purchase ${reference}` : booking.id;
     const group = groups.get(key);
     if (group) group.unshift(booking);

@@ -13,7 +13,7 @@ import { amountOf, useAmountColumn } from '../orders/amountColumn';
 import { isClosing, isOpen, NO_RISK, OrderStatus, shareDone } from '../orders/status';
 import { partName } from '../parts/name';
 import { purchaseIdOf } from '../purchase/paths';
-import type { Entry } from './entries';
+import { type Entry, purchaseOf } from './entries';
 
 /** The orders that are neither cancelled nor expired. */
 function standing({ bookings }: Entry): Booking[] {
@@ -33,15 +33,12 @@ function percentDone(entry: Entry): number {
   return Math.round((100 * bookings.reduce((sum, booking) => sum + shareDone(booking), 0)) / bookings.length);
 }
 
-function PurchaseName({
-  entry: {
-    bookings: [{ order }],
-  },
-}: {
-  entry: Entry;
-}): ReactNode {
-  const id = useMay(Duty.PLANNER) && purchaseIdOf(order);
-  return <b>{id ? <Link to={`/purchases/${id}`}>{order!.reference}</Link> : order!.reference}</b>;
+function PurchaseName({ entry }: { entry: Entry }): ReactNode {
+  const [first] = entry.bookings;
+  const id = useMay(Duty.PLANNER) && purchaseIdOf(first.order);
+  const number = purchaseOf(first);
+
+  return <b>{id ? <Link to={`/purchases/${id}`}>{number}</Link> : number}</b>;
 }
 
 function OrderName({ entry }: { entry: Entry }): ReactNode {

@@ -50,7 +50,7 @@ function CargoFacts({ transfer: { cargo, pieces }, order }: Omit<Props, 'lines'>
 }
 
 /** It shows no prices, because drivers and other companies read it. */
-function Note({ transfer, order, lines }: Props): ReactNode {
+function Note({ transfer, order, lines, number }: Props & { number: string }): ReactNode {
   const t = useT();
   const timeZone = use(DefaultZone);
   const { sentAtS, receivedAtS, piecesReceived } = transfer;
@@ -100,7 +100,7 @@ function Note({ transfer, order, lines }: Props): ReactNode {
           <Place isFormal stop={transfer.to} isDestination={destinationOf(transfer) === 'to'} />,
           true,
         )}
-        {fact(t('Purchase number', '采购单号'), order.reference, true)}
+        {fact(t('Purchase number', '采购单号'), number, true)}
         {lines.length === 0 && <CargoFacts transfer={transfer} order={order} />}
         {fact(sentAtS ? t('Left', '发货时间') : t('Leave by', '应发时间'), time(sentAtS || transfer.sendByS))}
         {fact(receivedAtS ? t('Arrived', '到货时间') : t('Arrive by', '应到时间'), time(receivedAtS || transfer.dueS))}
@@ -144,7 +144,7 @@ export default function DeliveryNotePage(): ReactNode {
     <div className="job-page">
       <Page title={t('Delivery note', '送货单')}>
         <LoadedTransfer>
-          {(transfer, { order }, lines) => (
+          {(transfer, { order, purchaseNumber }, lines) => (
             <div className="job">
               <div className="subject-actions no-print">
                 <Button type="primary" icon={<PrinterOutlined aria-hidden />} data-prints onClick={() => print()}>
@@ -158,7 +158,7 @@ export default function DeliveryNotePage(): ReactNode {
                   '本站使用公共可信证书时，微信才能扫码打开；否则请收货方在“待办”中签收。',
                 )}
               </p>
-              <Note transfer={transfer} order={order!} lines={lines} />
+              <Note transfer={transfer} order={order!} lines={lines} number={purchaseNumber || order!.reference} />
             </div>
           )}
         </LoadedTransfer>

@@ -18,10 +18,10 @@ export default function ReceiptPage(): ReactNode {
   return (
     <Page title={t('Receipt', '收货签收')}>
       <LoadedTransfer>
-        {(transfer, { order }, lines) => {
+        {(transfer, { order, purchaseNumber }, lines) => {
           if (lines.length > 0)
             return (
-              <Section title={order?.reference || transfer.bookingId}>
+              <Section title={purchaseNumber || order?.reference || transfer.bookingId}>
                 <ul className="subjects">
                   <Delivery lines={lines} />
                 </ul>

@@ -263,7 +263,11 @@ pub fn whole_by(state: &State, all: Whole<'_>, now: i64) -> v1::Booking {
     let price_lines =
         price_lines(state.promised_lines(all.first.id).filter(|_| is_stored), |line| line.most_fen);
 
-    v1::Booking { at_risk, late_s, stage, assignments, price_lines, ..whole(state, all) }
+    let order = &all.first.order;
+    let purchase_number = Some(order.purchase_number()).filter(|it| *it != order.reference.trim());
+    let purchase_number = purchase_number.unwrap_or_default().to_owned();
+
+    v1::Booking { at_risk, late_s, stage, assignments, price_lines, purchase_number, ..whole(state, all) }
 }
 
 /// By how much an open lot misses its promise, by the plan or the clock.
@@ -301,6 +305,7 @@ pub fn booking(state: &State, b: &Booking) -> v1::Booking {
         created_at_s: b.created_at,
         revision: b.revision,
         delivery: None,
+        purchase_number: String::new(),
         charged_fen: None,
         stage: 0,
         late_s: 0,

@@ -9,6 +9,7 @@ import { notePath, useLotPath } from '../paths';
 import { OtherEnd } from '../Summary';
 import { answersTo, deadlineOf, headingOf } from '../todos';
 import { ReceiveButton } from './ReceiveButton';
+import { purchaseOf } from './todoGroups';
 import { UnmadeNote } from './UnmadeNote';
 
 function Part({ todo: { part, bookingId, transfer, lot } }: { todo: Todo }): ReactNode {
@@ -28,7 +29,8 @@ export function DeliveryTodo({ todos, now }: { todos: [Todo, ...Todo[]]; now: nu
   const t = useT();
   const format = useFormat();
   const [first] = todos;
-  const { kind, reference, transfer, dueS, isWaiting } = first;
+  const { kind, transfer, dueS, isWaiting } = first;
+  const reference = purchaseOf(first);
   const heading = headingOf(first, t);
   const anchors = todos.map((todo) => ({ bookingId: todo.bookingId, id: todo.transfer?.id }));
 

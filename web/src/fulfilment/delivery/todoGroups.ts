@@ -2,8 +2,12 @@ import { Cargo, type Todo, TodoKind } from '../../gen/millpool/v1/fulfilment_pb'
 import { isNotice } from '../todos';
 import { grouped, isSameTrip } from './lines';
 
+export function purchaseOf(todo: Todo): string {
+  return todo.purchaseNumber || todo.reference;
+}
+
 function isSamePurchase(a: Todo, b: Todo): boolean {
-  return a.reference !== '' && a.reference === b.reference && !isNotice(a) && !isNotice(b);
+  return a.reference !== '' && purchaseOf(a) === purchaseOf(b) && !isNotice(a) && !isNotice(b);
 }
 
 function isSameDelivery(a: Todo, b: Todo): boolean {

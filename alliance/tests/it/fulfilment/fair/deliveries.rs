@@ -114,6 +114,37 @@ fn sub_lots_pay_one_minimum_and_each_trip_is_paid_if_one_moves() {
 }
 
 #[test]
+fn sub_lots_that_leave_a_delivery_pay_one_minimum() {
+    let mut shop = empty();
+    shop.book(line(), &[("c", tuesday(9))]);
+    let split = |order| Order { quantity: 40, machines_max: 2, ..order };
+    let lots = [11, 13].into_iter().flat_map(|hour| one_lot(20, &[("c", tuesday(hour))]).lots).collect();
+    let change =
+        Change::Book { buyer: who("bo").id, order: split(line()).into(), terms: Terms::default(), hold_s: 0 };
+    shop.run("bo", Command::Arrange { change, layout: Layout { lots, ..Layout::default() } }).unwrap();
+    assert_eq!(shop.on(second()).signed_fen(), 24_400);
+
+    shop.amend(split(to_other_address()), Layout::default()).unwrap();
+
+    assert_eq!(shop.signed_fen(), 27_200);
+}
+
+#[test]
+fn the_lines_of_a_spreadsheet_order_are_one_purchase() {
+    let details = Details { part: "底板".into(), line: "20".into(), ..Default::default() };
+
+    for (reference, fen) in
+        [("PO-1 底板", 9200), ("PO-1 底板 #20", 9200), ("PO-1 #20", 9200), ("PO-1 盖板", 12_000)]
+    {
+        let order = Order { reference: reference.into(), details: Some(details.clone().into()), ..line() };
+        let shop = purchase(order);
+
+        assert_eq!(price(&shop), fen, "{reference}");
+        assert_eq!(shop.alliance.state.bookings_by_reference("PO-1").count(), 1);
+    }
+}
+
+#[test]
 fn another_trip_pays_its_own_minimum() {
     let next_day = Order { due: THURSDAY + DAY, ..line() };
     for order in [to_other_address(), next_day, Order { reference: "PO-2".into(), ..line() }] {

@@ -36,12 +36,16 @@ pub(super) fn fulfilment(state: &State, caller: &Caller, id: BookingId) -> Optio
         }
     };
     let order = whole.order();
+    let shown_order = if is_plant { order_for_plant(state, caller, id, &order) } else { wire::order(&order) };
+    let purchase_number = if shown_order.reference.is_empty() { "" } else { order.purchase_number() };
+
     let has_lines = state.sheet(id).is_some();
     let unread = state.unread().from((id.whole(), 0)).take_while(|(key, _)| key.0 == id.whole());
     Some(v1::Fulfilment {
         unread: unread.filter_map(|(_, it)| super::inbox::shown(state, caller, it)).collect(),
         booking_id: whole.first.id.to_string(),
-        order: Some(if is_plant { order_for_plant(state, caller, id, &order) } else { wire::order(&order) }),
+        order: Some(shown_order),
+        purchase_number: purchase_number.to_owned(),
         status: wire::status(whole.status()).into(),
         promised_by_s: state.promised_by(whole),
         stage: state.order_stage(id).map_or(0, |stage| stage.wire()),
@@ -65,8 +69,7 @@ pub(super) fn purchase(state: &State, caller: &Caller, id: BookingId) -> Vec<v1:
     let Some(own) = known(id) else { return Vec::new() };
 
     let first = own.first;
-    let reference = Some(first.order.reference.trim()).filter(|reference| !reference.is_empty());
-    let orders = reference.into_iter().flat_map(|reference| state.bookings_by_reference(reference));
+    let orders = state.bookings_by_purchase(&first.order);
     let others =
         orders.filter(|it| it.buyer == first.buyer && it.id != first.id).filter_map(|it| known(it.id));
 
@@ -524,6 +527,7 @@ impl<'a> View<'a> {
             is_waiting: todo.is_waiting,
             due_s: if todo.due == LATEST { 0 } else { todo.due },
             reference: t.reference.clone(),
+            purchase_number: lot.order.purchase_number().to_owned(),
             part: part(lot).to_owned(),
             slot: lot.order.slot().map(|slot| slot.wire()),
             operation: todo.operation,
