@@ -8,7 +8,7 @@ mod mornings;
 mod overlap_tests;
 mod progress;
 mod property_tests;
-mod pushing;
+mod pushing_tests;
 mod queues;
 mod remedies;
 mod routes;
