@@ -52,7 +52,7 @@ async function framesPerSecond(page: Page): Promise<string> {
     const began = performance.now();
     let moved = 0;
     for (let frame = 0; frame < frames; frame++) {
-      const [before, delta] = [canvas.dataset.start, Math.floor(frame / 10) % 2 ? -2 : 2];
+      const [before, delta] = [canvas.dataset.start, Math.floor(frame / 5) % 2 ? -2 : 2];
       canvas.dispatchEvent(new WheelEvent('wheel', { deltaX: delta, deltaY: 4 * delta, cancelable: true }));
       await new Promise(requestAnimationFrame);
       if (canvas.dataset.start !== before) moved++;
