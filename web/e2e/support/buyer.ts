@@ -6,7 +6,8 @@ import { expect } from './test';
 export async function unfold(row: Page | Locator, ...names: ('Requirements' | 'Blank' | 'Compare')[]): Promise<void> {
   for (const name of names) {
     const toggle = row.locator('.row-folds').getByRole('button', { name });
-    if ((await toggle.getAttribute('aria-expanded')) === 'false') await toggle.click();
+    // An uploaded program can open the fold just before the click, which then closes it.
+    while ((await toggle.getAttribute('aria-expanded')) === 'false') await toggle.click();
   }
 }
 
