@@ -2,7 +2,7 @@
 
 use super::{Blueprint, DAY_S, Hours, ZONE_OFFSET_S, happens, pick};
 use millpool_proto::v1::{Offer, Shift, Window};
-use rand::{RngExt as _, rngs::StdRng};
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 
 /// A machine's week: its daily shifts in minutes after midnight, and whether it works on Sundays.
 #[derive(Clone, Copy)]
@@ -23,7 +23,11 @@ const WEEKS: [(u32, Week); 4] = [
 pub(super) fn offer(random: &mut StdRng, blueprint: &Blueprint, machine_id: &str) -> (Offer, Hours) {
     let week = pick(random, &WEEKS);
     let manned = manned(blueprint, week);
-    let except = own_work(random, &manned, blueprint.own_permille);
+
+    // The number of these draws depends on the start time, which must not change the next machine's shifts.
+    let mut own_random = StdRng::seed_from_u64(random.random());
+    let except = own_work(&mut own_random, &manned, blueprint.own_permille);
+
     let sum = |windows: &[Window]| windows.iter().map(|window| window.end_s - window.start_s).sum();
     let hours = Hours { shift_s: sum(&manned), own_s: sum(&except) };
     let shift = |&(start_minute, end_minute): &(u32, u32)| Shift {

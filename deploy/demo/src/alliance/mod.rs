@@ -193,6 +193,17 @@ mod tests {
     }
 
     #[test]
+    fn shifts_do_not_depend_on_the_start() {
+        let shifts = |start_s| -> Vec<_> {
+            Alliance::new(Blueprint::demo(1, start_s)).offers.into_iter().map(|offer| offer.shifts).collect()
+        };
+
+        for hours in [1, 7, 123] {
+            assert_eq!(shifts(MONDAY_S + hours * 3600), shifts(MONDAY_S));
+        }
+    }
+
+    #[test]
     fn every_plant_has_a_machine_and_ids_are_unique() {
         for machines in [60, 300] {
             let alliance = Alliance::new(Blueprint { machines, ..Blueprint::demo(1, MONDAY_S) });
