@@ -125,7 +125,7 @@ impl Pass<'_> {
     }
 
     fn has_moved_link(&self, order: usize) -> bool {
-        self.timing.book.predecessors(order).any(|(other, _)| self.reach.has_order(other))
+        self.timing.positions.predecessors(order).any(|(other, _)| self.reach.has_order(other))
     }
 
     /// A task at its earliest place, without a setup if it can keep the previous one.

@@ -19,6 +19,7 @@ mod news;
 mod order;
 mod outside;
 mod plan;
+mod positions;
 mod reach;
 mod rows;
 mod rules;

@@ -1,9 +1,10 @@
 //! A member's orders with their tasks, in a form in which orders can be added and removed.
 
-use super::book::{Book, Positions, Record};
+use super::book::{Book, Record};
 use super::fleet::Fleet;
 use super::order::OwnStep;
 use super::plan::{Outlook, Plan, Stage, Task};
+use super::positions::Positions;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;

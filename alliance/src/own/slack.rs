@@ -18,7 +18,8 @@ impl Timing<'_> {
         for t in plan.sequence.iter().map(|t| *t as usize).filter(|t| plan.tasks[*t].is_open()) {
             let ((order, k), task) = (self.positions.locate(t), &plan.tasks[t]);
             let (before, total) = squares[order].unwrap_or_else(|| {
-                let linked = self.book.predecessors(order).filter_map(|(other, _)| Some(squares[other]?.1));
+                let linked =
+                    self.positions.predecessors(order).filter_map(|(other, _)| Some(squares[other]?.1));
                 linked.max().map_or((0, 0), |total| (total, total))
             });
             let before = if k > 0 && self.batch(plan, t - 1, t).is_some() { before } else { total };
@@ -108,7 +109,7 @@ impl<'t> Limits<'t> {
     fn new(timing: &'t Timing<'t>, plan: &Plan) -> Self {
         let mut completion_by: Vec<i64> = plan.outlooks.iter().map(|it| it.limit().unwrap_or(0)).collect();
         for (order, ships_at) in &timing.shipments {
-            for (other, lag_s) in timing.book.predecessors(*order) {
+            for (other, lag_s) in timing.positions.predecessors(*order) {
                 completion_by[other] = completion_by[other].min(ships_at - lag_s);
             }
         }
@@ -165,7 +166,7 @@ impl<'t> Limits<'t> {
 
         let (order, _) = timing.positions.locate(t);
         let is_reached = reach.has_order(timing.positions.whole_order(order));
-        for (other, lag_s) in timing.book.predecessors(order) {
+        for (other, lag_s) in timing.positions.predecessors(order) {
             self.completion_by[other] = self.completion_by[other].min(task.latest_start - lag_s);
             if is_reached {
                 reach.add_order(other);

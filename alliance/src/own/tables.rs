@@ -3,6 +3,7 @@
 use super::book::Book;
 use super::edit::Edit;
 use super::plan::{Held, Plan};
+use super::positions::Positions;
 use crate::base::declare::tables;
 use crate::base::id::{MachineId, MemberId};
 use crate::base::table::Index;
@@ -18,7 +19,7 @@ tables! {
     pub struct OwnImage;
     pub(crate) struct Tables {
         /// Orders and settings.
-        books: Table<MemberId, Arc<Book>> = key(|row| row.member.clone()),
+        books: Table<MemberId, Arc<Book>> = insert(Self::put_book),
         /// Schedules.
         plans: Table<MemberId, Arc<Plan>> = insert(|tables, plan| drop(tables.put_plan(plan))),
         /// The first parts of large edits.
@@ -27,6 +28,8 @@ tables! {
     indexes {
         /// Each machine's open tasks, by start. A line that has not changed keeps its address.
         lines: Index<(MemberId, MachineId), Arc<[Held]>>,
+        /// The structure of each stored book.
+        positions: Index<MemberId, Arc<Positions>>,
     }
 }
 
@@ -40,6 +43,19 @@ impl OwnImage {
 }
 
 impl Tables {
+    pub(super) fn put_book(&mut self, book: Arc<Book>) {
+        self.positions.put(book.member.clone(), self.positions_of(&book));
+        self.books.put(book.member.clone(), book);
+    }
+
+    /// From the index, unless the book is an edited copy.
+    pub(super) fn positions_of(&self, book: &Book) -> Arc<Positions> {
+        let is_stored = self.books.get(&book.member).is_some_and(|stored| std::ptr::eq(&**stored, book));
+        let known = self.positions.get(&book.member).filter(|_| is_stored);
+
+        known.cloned().unwrap_or_else(|| Arc::new(Positions::of(book)))
+    }
+
     /// Stores the plan of a stored book, and returns the machines whose lines have changed.
     pub(super) fn put_plan(&mut self, plan: Arc<Plan>) -> Vec<MachineId> {
         let mean_length = plan.sequence.len() / plan.working.len().max(1);
@@ -73,7 +89,7 @@ impl Tables {
     pub(crate) fn skip_numbers(&mut self) {
         for mut book in self.books.values().cloned().collect::<Vec<_>>() {
             Arc::make_mut(&mut book).numbers_given += NUMBERS_SKIPPED;
-            self.books.put(book.member.clone(), book);
+            self.put_book(book);
         }
     }
 }

@@ -1,12 +1,14 @@
 //! What the times of a step depend on: earlier steps and orders, its pace and the clock.
 
-use super::book::{Book, Positions};
+use super::book::Book;
 use super::hours::Hours;
 use super::order::OwnStep;
 use super::plan::{Plan, Stage, Task};
+use super::positions::Positions;
 use crate::base::window::{TICK_S, Window, ceil_tick, floor_tick};
 use crate::shopfloor::pace::{OVERDUE_S, Pace};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// A start or finish that is this late without a report moves the plan.
 const GRACE_S: i64 = 1800;
@@ -27,7 +29,7 @@ pub(super) enum Trigger {
 /// The fixed inputs of a pass.
 pub(super) struct Timing<'a> {
     pub(super) book: &'a Book,
-    pub(super) positions: Positions,
+    pub(super) positions: Arc<Positions>,
     /// By machine.
     pub(super) hours: Vec<Hours>,
     /// By machine: it was down until this entry, even if for longer than expected.
@@ -164,7 +166,7 @@ impl Timing<'_> {
     /// When an order can start, after the orders that it waits for.
     pub(super) fn released_at(&self, plan: &Plan, order: usize) -> Option<i64> {
         let later = |at: i64, (other, lag_s)| Some(at.max(self.completion(plan, other)? + lag_s));
-        self.book.predecessors(order).try_fold(self.supplied_at(plan, order)?, later)
+        self.positions.predecessors(order).try_fold(self.supplied_at(plan, order)?, later)
     }
 
     /// A bought order is as much later as the own work that feeds its booking.
@@ -180,7 +182,7 @@ impl Timing<'_> {
             .filter(is_open)
             .map(|t| plan.tasks[t].end)
             .fold(*ships_at, i64::max);
-        for (other, lag_s) in self.book.predecessors(order) {
+        for (other, lag_s) in self.positions.predecessors(order) {
             if self.positions.all_runs(other).any(|t| is_open(&t)) {
                 ready = ready.max(self.completion_as_booked(plan, other)? + lag_s);
             }

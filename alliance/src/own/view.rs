@@ -1,6 +1,6 @@
 //! Reading a member's own work. The caller decides who may.
 
-use super::book::{Book, Positions, Record};
+use super::book::{Book, Record};
 use super::fleet::Fleet;
 use super::hours::Hours;
 use super::order::OwnOrder;
@@ -163,17 +163,18 @@ impl State {
                 .map(|it| it.map(|it| pool_time(it)).unwrap_or_default());
             Windows::union(old.between(0, floor_tick(self.now)).chain(new.iter().copied()))
         };
-        let shipment = |(order, record): (usize, &Arc<Record>)| {
-            let lot = self.bookings().get(&record.purchase.filter(|_| record.closed_at == 0)?.booking)?;
+        let shipment = |&order: &usize| {
+            let lot = self.bookings().get(&book.orders[order].purchase?.booking)?;
             lot.is_open().then(|| (order, ceil_tick(lot.order.release.max(lot.created_at))))
         };
-        let shipments = book.orders.iter().enumerate().filter_map(shipment).collect();
+        let positions = self.own.positions_of(book);
+        let shipments = positions.bought.iter().filter_map(shipment).collect();
         let machines = book.machines.iter().zip(&plan.working);
         let hours =
             machines.map(|(machine, working)| Hours::new(&working.windows, pool(&machine.id))).collect();
         Timing {
             book,
-            positions: Positions::of(book),
+            positions,
             hours,
             shipments,
             now: self.now,

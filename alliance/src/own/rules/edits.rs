@@ -163,7 +163,7 @@ impl State {
 
         (self.plan_revision, self.changes.plan) = (self.revision, true);
         self.changes.machines.extend(book.machines.iter().map(|machine| machine.id.clone()));
-        self.own.books.put(member.clone(), Arc::new(book));
+        self.own.put_book(Arc::new(book));
         self.own.put_plan(Arc::new(plan));
         Ok(())
     }

@@ -265,7 +265,7 @@ impl State {
         let impact = if is_purchase_due { Impact::Everything } else { impact };
         if impact == Impact::Everything {
             self.review_own_orders(Arc::make_mut(&mut book), &mut plan);
-            self.own.books.put(member.clone(), book.clone());
+            self.own.put_book(book.clone());
         }
         if is_purchase_due {
             // The steps after a purchase that was just received.

@@ -110,7 +110,7 @@ impl State {
         rows.follow_wholes(self.now);
         rows.store(&mut book, &mut plan);
 
-        self.own.books.put(member.clone(), Arc::new(book));
+        self.own.put_book(Arc::new(book));
         self.own.plans.put(member.clone(), Arc::new(plan));
         Some(())
     }

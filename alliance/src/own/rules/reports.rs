@@ -9,7 +9,7 @@ use crate::capacity::registry::Role;
 use crate::command::{Caller, Event, Happening};
 use crate::orders::booking::DisturbanceKind;
 use crate::orders::disturbance::DisturbanceCause;
-use crate::own::book::{Book, Positions};
+use crate::own::book::Book;
 use crate::own::hours::Hours;
 use crate::own::plan::{HORIZON_S, Plan, Stage, Task};
 use crate::own::rows::Rows;
@@ -78,7 +78,8 @@ impl State {
         if !by_hand && book.assumes_progress(plant) {
             return Ok(());
         }
-        let (book, positions) = (book.clone(), Positions::of(book));
+        let book = book.clone();
+        let positions = self.own.positions_of(&book);
         let is_here = |o: &usize| book.orders[*o].order.plant == *plant && k < positions.route(*o).len();
         let o =
             id.own_number().and_then(|number| book.position(number)).filter(is_here).ok_or_else(unknown)?;
@@ -186,7 +187,7 @@ impl State {
         rows.seat(&self.own_fleet(&book), self.now);
 
         rows.store(&mut book, plan);
-        self.own.books.put(book.member.clone(), Arc::new(book));
+        self.own.put_book(Arc::new(book));
     }
 
     /// The step that is reported to be running on a machine, with its start.
@@ -195,7 +196,7 @@ impl State {
         let (book, plan) = self.own.books.get(member).zip(self.own.plans.get(member))?;
         let running = (Stage::Running, Some(book.machine_index(machine)?), false);
         let t = plan.tasks.iter().position(|it| (it.stage, it.machine, it.is_assumed) == running)?;
-        let (o, k) = Positions::of(book).locate(t);
+        let (o, k) = self.own.positions_of(book).locate(t);
         Some((BookingId::of_own_order(book.orders[o].number), k as u32, plan.tasks[t].window()?.start))
     }
 
