@@ -12,7 +12,7 @@ use millpool_messages::Message;
 use prost::Message as _;
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, LazyLock};
-use tonic::{Code, Status};
+use tonic::Status;
 use tonic_types::StatusExt as _;
 
 const RESPONSE_ID: &str = "millpool-response-id";
@@ -35,6 +35,10 @@ pub(super) struct Exchanges {
 }
 
 impl Exchanges {
+    fn is_log_full(&self, at: i64) -> bool {
+        self.second.load(Relaxed) >= at && self.errors_in_second.load(Relaxed) >= LOGGED_MAX
+    }
+
     fn may_log(&self, at: i64) -> bool {
         if self.second.fetch_max(at, Relaxed) < at {
             self.errors_in_second.store(0, Relaxed);
@@ -112,12 +116,16 @@ impl Exchange {
     }
 
     fn report_in(&self, headers: &mut HeaderMap) {
-        let Some(status) = Status::from_header_map(headers).filter(|status| status.code() != Code::Ok) else {
+        if headers.get("grpc-status").is_none_or(|code| code == "0") {
             return;
-        };
+        }
         self.identify(headers);
 
-        if let Some(translated) = self.report(&status) {
+        // Most refusals of an overloaded node need no decoding.
+        if !self.wants_chinese && self.all.is_log_full(self.clock.now_s()) {
+            return;
+        }
+        if let Some(translated) = Status::from_header_map(headers).and_then(|status| self.report(&status)) {
             // If this fails, the English text stays.
             let _ = translated.add_header(headers);
         }
@@ -170,5 +178,6 @@ mod tests {
     fn ten_errors_a_second_are_logged() {
         let all = Exchanges::default();
         assert_eq!([1, 2].map(|at| (0..50).filter(|_| all.may_log(at)).count()), [10, 10]);
+        assert_eq!([2, 3].map(|at| all.is_log_full(at)), [true, false]);
     }
 }

@@ -16,7 +16,7 @@ use http_body_util::BodyExt as _;
 use millpool_alliance::command::Caller;
 use millpool_messages::msg;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::Instant;
@@ -170,6 +170,13 @@ fn untaken() -> HeaderMap {
     trailers
 }
 
+/// The refusal of a booking, encoded once because an overloaded node sends thousands a second.
+fn overloaded() -> Response {
+    static RESPONSE: LazyLock<Response<()>> = LazyLock::new(|| failure(Failure::Overloaded).into_http());
+
+    RESPONSE.clone().map(|()| Body::empty())
+}
+
 impl Core {
     /// Answers a request if its caller may call that, which is looked at before his message is read: what is small on the line may
     /// be large in memory. What is in no table is for every caller: the services themselves tell what there is, and what there is
@@ -200,7 +207,7 @@ impl Core {
         // The planner would say the same; but what goes into reading an order that is refused is missed by those that are made.
         if books && self.planner.is_crowded_for(&caller) {
             observe(path::Book, Instant::now(), Code::ResourceExhausted);
-            return Err(failure(Failure::Overloaded));
+            return Ok(overloaded());
         }
         Ok(next.run(request).await.map(|body| account.answer(body, open, first)))
     }
