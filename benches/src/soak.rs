@@ -32,10 +32,10 @@ pub(crate) async fn run(
             // What is measured is the booking alone.
             buyer.book().await.map(|booking| tokio::spawn(booking.cancel())).into()
         });
-        let sample = sample.await?;
+        let (sample, bytes) = tokio::join!(sample, median_resident_bytes(stage));
+        let sample = sample?;
         booked += sample.latency_us.len();
         in_vain += sample.told().map(|(_, count)| count).sum::<u64>();
-        let bytes = stage.resident_bytes();
         let resident: Vec<u64> = bytes.iter().map(|bytes| bytes >> 20).collect();
         let what = pace.name(&format!("minute {minute}, resident {resident:?} MiB: book"));
         results.add(&what, PEAK_CLIENTS, &sample);
@@ -48,6 +48,21 @@ pub(crate) async fn run(
         results.check(&targets::MEMORY, bytes / 1024.0);
     }
     Ok(())
+}
+
+/// Each node's median memory over the next minute. A single reading can fall on a snapshot or an optimisation.
+async fn median_resident_bytes(stage: &Stage) -> Vec<u64> {
+    let mut readings = vec![Vec::new(); stage.resident_bytes().len()];
+    let mut seconds = tokio::time::interval(Duration::from_secs(1));
+
+    for _ in 0..LOOK.as_secs() {
+        seconds.tick().await;
+        for (node, bytes) in readings.iter_mut().zip(stage.resident_bytes()) {
+            node.push(bytes as f64);
+        }
+    }
+
+    readings.into_iter().map(|node| median(node) as u64).collect()
 }
 
 /// How much the second of each pair grows with the first, by least squares: single looks fall on peaks.

@@ -19,7 +19,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 /// Journal size at which memtables are flushed so that old journals can be deleted.
 const JOURNAL_BYTES_MAX: u64 = 256 * 1024 * 1024;
 /// Memtable size at which it is flushed to a table.
-const MEMTABLE_BYTES_MAX: u64 = 32 * 1024 * 1024;
+const MEMTABLE_BYTES_MAX: u64 = 8 * 1024 * 1024;
 /// Table size above which a removal triggers a major compaction. fjall reclaims removed entries by itself only in small
 /// logs; in large ones it compacts the newest tables and never reaches the oldest.
 const TABLE_BYTES_MAX: u64 = 1024 * 1024 * 1024;
