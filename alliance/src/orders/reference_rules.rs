@@ -20,7 +20,25 @@ impl State {
     #[doc(hidden)]
     pub fn bookings_by_purchase<'a>(&'a self, order: &'a Order) -> impl Iterator<Item = &'a Arc<Booking>> {
         let number = order.purchase_number();
-        self.indexed_under(number).filter(move |lot| lot.order.purchase_number() == number)
+        let by_number = self.indexed_under(number).filter(|lot| lot.order.is_same_purchase(order));
+        let longer = Some(order.reference.trim()).filter(|reference| *reference != number);
+        let by_reference = longer.into_iter().flat_map(|reference| self.bookings_by_reference(reference));
+
+        by_number.chain(by_reference.filter(move |lot| lot.order.purchase_number() != number))
+    }
+
+    /// The number of a booking's purchase. A reference that other parts have too is the number, even if it ends in this part.
+    #[doc(hidden)]
+    pub fn purchase_number<'a>(&self, lot: &'a Booking) -> &'a str {
+        let reference = lot.order.reference.trim();
+        let number = lot.order.purchase_number();
+        let is_other_part =
+            |other: &Arc<Booking>| other.buyer == lot.buyer && other.order.purchase_number() == reference;
+
+        if number != reference && self.bookings_by_reference(reference).any(is_other_part) {
+            return reference;
+        }
+        number
     }
 
     fn indexed_under(&self, name: &str) -> impl Iterator<Item = &Arc<Booking>> {

@@ -60,6 +60,21 @@ pub(super) fn key(buyer: &PrincipalId, (number, revision): (&str, &str)) -> Key 
     (buyer.clone(), part_key(number), revision_key(revision))
 }
 
+/// What precedes a part's number at the end of a reference. A spreadsheet can have it in another case, or without leading zeros.
+fn without_part<'a>(reference: &'a str, part: &str) -> Option<&'a str> {
+    let mut rest = reference;
+
+    for word in part.split_whitespace().rev() {
+        let (head, last) = rest.trim_end().rsplit_once(char::is_whitespace)?;
+        if part_key(last).trim_start_matches('0') != part_key(word).trim_start_matches('0') {
+            return None;
+        }
+        rest = head;
+    }
+
+    (rest != reference).then_some(rest)
+}
+
 impl Part {
     pub(super) fn key(&self) -> Key {
         key(&self.buyer, self.order.part_name())
@@ -77,16 +92,20 @@ impl Order {
 
     /// The number of its purchase. This is its reference, without the ` PART` or ` PART #LINE` that tells the lines of one
     /// spreadsheet order apart.
-    #[doc(hidden)]
-    pub fn purchase_number(&self) -> &str {
-        let mut number = self.reference.trim();
-        let Some(details) = &self.details else { return number };
+    pub(crate) fn purchase_number(&self) -> &str {
+        let reference = self.reference.trim();
+        let Some(details) = &self.details else { return reference };
+        let numbered = reference.rsplit_once(" #").filter(|_| !details.line.is_empty());
 
-        for (separator, name) in [(" #", &details.line), (" ", &details.part)] {
-            let head = number.strip_suffix(name.as_str()).and_then(|head| head.strip_suffix(separator));
-            number = head.filter(|_| !name.is_empty()).unwrap_or(number);
-        }
-        number.trim_end()
+        // A later import can change the line in the reference, while the details keep the first one.
+        let without_line = numbered.and_then(|(head, line)| {
+            without_part(head, &details.part).or((line == details.line).then_some(head))
+        });
+        without_line.or_else(|| without_part(reference, &details.part)).unwrap_or(reference).trim_end()
+    }
+
+    pub(crate) fn is_same_purchase(&self, other: &Order) -> bool {
+        self.reference.trim() == other.reference.trim() || self.purchase_number() == other.purchase_number()
     }
 
     /// The plants that it prefers.

@@ -2,7 +2,7 @@
 //!
 //! The first order, its payer, has the plant's minimum in its price, and the others pay only by mass and piece. If the payer is
 //! cancelled, moved or amended away, it still pays what the others lack of the minimum. So no other order's price rises, and the
-//! plant never drives for less. An order with a higher minimum adds the difference.
+//! plant earns at least that minimum. An order with a higher minimum adds the difference.
 
 use super::types::{AgreedSupplies, SupplyRate};
 use crate::base::id::{BookingId, PlantId};

@@ -37,7 +37,7 @@ fn address(order: &Order) -> &str {
 }
 
 fn has_same_destination(a: &Order, b: &Order) -> bool {
-    a.purchase_number() == b.purchase_number() && address(a) == address(b)
+    a.is_same_purchase(b) && address(a) == address(b)
 }
 
 /// Sets the delivery of `quantity` pieces, which may be a part of those that were priced.

@@ -16,7 +16,7 @@ import { Facts } from '../ui/Facts';
 import { ProblemAlert } from '../ui/ProblemAlert';
 import { amendmentService } from './api';
 import { ContactFields } from './form/ContactFields';
-import { type Draft, draftOf } from './form/draft';
+import { type Draft, draftOf, referenceWithPart } from './form/draft';
 import { DrawingFields } from './form/DrawingFields';
 import { DraftContext } from './form/Field';
 import { LimitFields } from './form/LimitFields';
@@ -121,7 +121,10 @@ export default function AmendDialog({ booking, onClose }: { booking: Booking; on
 
   function change(changes: Partial<Draft>): void {
     previewing.reset();
-    store.set({ ...store.get(), ...changes });
+    const next = { ...store.get(), ...changes };
+    const isImportedLine = booking.purchaseNumber !== '' && next.reference.startsWith(booking.purchaseNumber);
+    if (isImportedLine && changes.part !== undefined) next.reference = referenceWithPart(booking, changes.part);
+    store.set(next);
   }
 
   function back(): void {

@@ -366,10 +366,12 @@ impl State {
     /// Whether another enquiry for the same part of a purchase has an answer that holds for longer.
     fn is_outlasted(&self, enquiry: &Enquiry) -> bool {
         let order = &enquiry.order;
+        let (number, _) = order.part_name();
         let is_same_part = |other: &Order| {
             other.reference == order.reference
                 && other.part_name() == order.part_name()
                 && other.size == order.size
+                && (!number.is_empty() || other.details == order.details && other.material == order.material)
         };
 
         self.enquiries_of(&Account::Buyer(enquiry.buyer.clone()))

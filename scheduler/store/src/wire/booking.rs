@@ -264,7 +264,7 @@ pub fn whole_by(state: &State, all: Whole<'_>, now: i64) -> v1::Booking {
         price_lines(state.promised_lines(all.first.id).filter(|_| is_stored), |line| line.most_fen);
 
     let order = &all.first.order;
-    let purchase_number = Some(order.purchase_number()).filter(|it| *it != order.reference.trim());
+    let purchase_number = Some(state.purchase_number(all.first)).filter(|it| *it != order.reference.trim());
     let purchase_number = purchase_number.unwrap_or_default().to_owned();
 
     v1::Booking { at_risk, late_s, stage, assignments, price_lines, purchase_number, ..whole(state, all) }

@@ -1,7 +1,7 @@
 /** An order as it is typed. It is plain JSON, so that it can be stored. */
 
 import { classId } from '../../api/catalogue';
-import { type Operation, type Order, PauseRule } from '../../gen/millpool/v1/booking_pb';
+import { type Booking, type Operation, type Order, PauseRule } from '../../gen/millpool/v1/booking_pb';
 import {
   type FulfilmentRules,
   Handover,
@@ -155,6 +155,13 @@ export function draftOf(order: Order): Draft {
     supplies: { material, outsideSteps: outside, delivery },
     drawings: details?.drawings.map(({ sha256, name, bytes }) => ({ sha256, name, bytes: Number(bytes) })) ?? [],
   };
+}
+
+/** An imported line's reference ends in its part number. It follows a new number, so that the line stays in its purchase. */
+export function referenceWithPart({ purchaseNumber, order }: Booking, part: string): string {
+  const line =
+    order?.details?.line && order.reference.includes(' #', purchaseNumber.length) ? `#${order.details.line}` : '';
+  return [purchaseNumber, part.trim(), line].filter(Boolean).join(' ');
 }
 
 /** The same part again, with new dates, new material and no reference. */

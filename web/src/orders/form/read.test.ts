@@ -1,10 +1,11 @@
 import { create } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
+import { BookingSchema } from '../../gen/millpool/v1/booking_pb';
 import { CatalogueEntrySchema } from '../../gen/millpool/v1/catalogue_pb';
 import { MaterialSupply } from '../../gen/millpool/v1/fulfilment_terms_pb';
 import { translators } from '../../i18n';
 import { stockText } from '../stock';
-import { type Draft, draftOf, emptyDraft, machineStep, reorderOf, withDefaults } from './draft';
+import { type Draft, draftOf, emptyDraft, machineStep, referenceWithPart, reorderOf, withDefaults } from './draft';
 import { estimateMassKg, searchCatalogue } from './materials';
 import { fieldOf, readDraft } from './read';
 
@@ -94,4 +95,13 @@ test('supplies replace the buyer’s material, survive a repeat, and need the ru
   expect(orderOf(supplied).options!.materialSupply).toBe(MaterialSupply.UNSPECIFIED);
   expect(orderOf(reorderOf(orderOf(supplied))).supplies).toMatchObject(supplies);
   expect(orderOf(withDefaults(supplied, undefined)).supplies).toBeUndefined();
+});
+
+test.each([
+  ['PO #1 底板', '盖板 ', 'PO #1 盖板'],
+  ['PO #1 底板 #20', '盖板', 'PO #1 盖板 #20'],
+  ['PO #1 底板', '', 'PO #1'],
+])('the imported line %s stays in its purchase as part "%s"', (reference, part, expected) => {
+  const booking = create(BookingSchema, { purchaseNumber: 'PO #1', order: { reference, details: { line: '20' } } });
+  expect(referenceWithPart(booking, part)).toBe(expected);
 });

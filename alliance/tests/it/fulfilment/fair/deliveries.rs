@@ -144,6 +144,38 @@ fn the_lines_of_a_spreadsheet_order_are_one_purchase() {
     }
 }
 
+fn named(reference: &str, part: &str) -> Order {
+    let details = Details { part: part.into(), line: "20".into(), ..Default::default() };
+    Order { reference: reference.into(), details: Some(details.into()), ..line() }
+}
+
+#[test]
+fn a_line_stays_in_its_purchase_however_the_sheet_spells_it() {
+    for (reference, part) in
+        [("PO-1 ab-1", "AB-1"), ("PO-1 42", "0042"), ("PO-1 ＡＢ 7", "AB 07"), ("PO-1 AB #2027-02-01", "AB")]
+    {
+        assert_eq!(price(&purchase(named(reference, part))), 9200, "{reference}");
+    }
+    assert_eq!(price(&purchase(named("PO-1 #7", ""))), 12_000);
+}
+
+#[test]
+fn a_purchase_can_be_named_after_one_of_its_parts() {
+    for parts in [["支架", "盖板"], ["盖板", "支架"]] {
+        let mut shop = empty();
+        for (part, hour) in parts.into_iter().zip([9, 11]) {
+            shop.book(named("一月 支架", part), &[("a", tuesday(hour))]);
+        }
+
+        assert_eq!(price(&shop), 9200);
+        let state = &shop.alliance.state;
+        for lot in state.bookings().values() {
+            assert_eq!(state.purchase_number(lot), "一月 支架");
+            assert_eq!(state.bookings_by_purchase(&lot.order).count(), 2);
+        }
+    }
+}
+
 #[test]
 fn another_trip_pays_its_own_minimum() {
     let next_day = Order { due: THURSDAY + DAY, ..line() };

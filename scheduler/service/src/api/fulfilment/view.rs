@@ -37,7 +37,8 @@ pub(super) fn fulfilment(state: &State, caller: &Caller, id: BookingId) -> Optio
     };
     let order = whole.order();
     let shown_order = if is_plant { order_for_plant(state, caller, id, &order) } else { wire::order(&order) };
-    let purchase_number = if shown_order.reference.is_empty() { "" } else { order.purchase_number() };
+    let purchase_number =
+        if shown_order.reference.is_empty() { "" } else { state.purchase_number(whole.first) };
 
     let has_lines = state.sheet(id).is_some();
     let unread = state.unread().from((id.whole(), 0)).take_while(|(key, _)| key.0 == id.whole());
@@ -527,7 +528,7 @@ impl<'a> View<'a> {
             is_waiting: todo.is_waiting,
             due_s: if todo.due == LATEST { 0 } else { todo.due },
             reference: t.reference.clone(),
-            purchase_number: lot.order.purchase_number().to_owned(),
+            purchase_number: self.state.purchase_number(lot).to_owned(),
             part: part(lot).to_owned(),
             slot: lot.order.slot().map(|slot| slot.wire()),
             operation: todo.operation,
