@@ -1,12 +1,14 @@
 /** One purchase with three lines and one delivery, on a phone. */
 
 import { BillingService, ChargeKind } from '../src/gen/millpool/v1/billing_pb';
-import type { Booking } from '../src/gen/millpool/v1/booking_pb';
+import { type Booking, BookingService } from '../src/gen/millpool/v1/booking_pb';
 import { FulfilmentService, Remedy } from '../src/gen/millpool/v1/fulfilment_pb';
 import { PlantProfileService } from '../src/gen/millpool/v1/plant_profile_pb';
 import { QuotationService } from '../src/gen/millpool/v1/quotation_pb';
 import { ShopFloorService } from '../src/gen/millpool/v1/shopfloor_pb';
 import { Cluster } from './support/cluster';
+import { csv } from './support/files';
+import { answer, drop, quoteAndBook } from './support/import';
 import { addShop, BUYER, CONTACT, drawing, PLANNER, region, seedRules, todo } from './support/jobs';
 import { picture } from './support/picture';
 import { book, id, inDays, openAs, order, type Report, tokenOf } from './support/seed';
@@ -105,14 +107,33 @@ test('a purchase is priced, sent, received and billed as one delivery', async ({
 });
 
 test('the lines of a spreadsheet order share a delivery and its note', async ({ page }) => {
-  const bookings = [];
-  for (const part of PARTS) bookings.push(await book(cluster, token, { ...line(part), reference: `PO-2701 ${part}` }));
+  const header =
+    '订单号,图号,数量,材料,毛坯尺寸（mm）,单重（kg）,交期,工序名称,单件工时（分钟）,联系人,电话,收货地址,交货方式';
+  const contact = Object.values(CONTACT).join(',');
+  const rows = ['转接板', '轴承套', '端盖'].map(
+    (part) => `PO-2701,${part},20,6061,90x40x20,0.2,+20d,加工中心,2,${contact},送货`,
+  );
+  await openAs(page, cluster, BUYER, '/import');
+  await drop(page, csv('订单.csv', header, ...rows));
+  await answer(page, '交货方式', /^handover$/i);
+  await button(page, 'Confirm and preview').click();
+  await quoteAndBook(page, 3);
+
+  const listed = async () => (await cluster.client(BookingService, token).listBookings({})).bookings;
+  const misnamed = (await listed()).find(({ order }) => order!.details!.part === '端盖')!;
+  await openAs(page, cluster, BUYER, `/orders/${misnamed.id}`);
+  await button(page, 'Amend').click();
+  await page.getByLabel('Part number').fill('法兰');
+  await button(page, 'Preview change').click();
+  await confirm(page, 'Confirm change');
+
+  const bookings = await listed();
   expect(bookings.map(({ promise }) => promise!.price!.supplies?.deliveryFen ?? 0n)).toEqual([6000n, 0n, 0n]);
   for (const booking of bookings) await make(booking);
 
   await openAs(page, cluster, PLANNER);
   await (await todo(page, 'Send finished parts')).getByRole('link', { name: 'Delivery note' }).click();
-  await expect(page.getByRole('row')).toContainText(PARTS);
+  for (const name of PARTS) await expect(page.getByRole('row', { name })).toBeVisible();
   await expect(page.getByText('PO-2701', { exact: true })).toBeVisible();
 
   await openAs(page, cluster, BUYER, '/orders');

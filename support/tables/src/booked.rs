@@ -123,8 +123,9 @@ impl<'a> Booked<'a> {
                 .rsplit_once(" #")
                 .filter(|_| !line.is_empty())
                 .map_or(reference.as_str(), |(before, _)| before);
-            let number = without_line.strip_suffix(&format!(" {part}")).unwrap_or(without_line);
-            for key in BTreeSet::from([unpadded(number), unpadded(&reference)]) {
+            let without_line = unpadded(without_line);
+            let number = without_line.strip_suffix(&format!(" {}", unpadded(&part))).unwrap_or(&without_line);
+            for key in BTreeSet::from([number.to_owned(), unpadded(&reference)]) {
                 by_reference.entry(key).or_default().push(entries.len());
             }
             entries.push(Entry { booking, reference, part_key: unpadded(&part), part, line });
@@ -184,10 +185,10 @@ impl<'a> Booked<'a> {
         if !table.has_mass && supply::has_any(&old) {
             new.mass_g = supply::resized_mass_g(&old, &new);
         }
-        if differences.contains(&"material supply") {
-            new.options = new.options.or(old.options);
+        if differences.contains(&"material supply") || table.supplies.delivery.is_some() {
+            new.options = new.options.filter(|_| table.is_repeat).or(old.options);
         }
-        supply::apply(&mut new, table.with_material);
+        supply::apply(&mut new, table.supplies);
         // A booking keeps its first line number or date. Otherwise a new line with that name would reuse its request id.
         if let Some(details) = old.details.filter(|details| !details.line.is_empty()) {
             new.details.get_or_insert_default().line = details.line;
@@ -303,7 +304,8 @@ impl<'a> Booked<'a> {
             ("part", is_same_part(table, old)),
             ("quantity", new.quantity == old.quantity),
             ("material", fold(&new.material) == fold(&old.material)),
-            ("material supply", table.with_material.is_none_or(|new| new == supply::has_material(old))),
+            ("material supply", table.supplies.material.is_none_or(|new| new == supply::has_material(old))),
+            ("handover", table.supplies.delivery.is_none_or(|new| new == supply::has_delivery(old))),
             ("size", new.size == old.size),
             ("mass", new.mass_g == old.mass_g || !table.has_mass && supply::has_any(old)),
             ("route", table.is_repeat || self.same_route(new, old)),

@@ -98,6 +98,8 @@ pub(crate) enum Field {
     PlantNote,
     /// Who supplies the material. It has no header names, so files from before it existed keep their prices.
     MaterialSupply,
+    /// Whether the price includes delivery. It has no header names either.
+    Handover,
     // Work orders.
     /// Pieces of the order that are made.
     Done,
@@ -196,7 +198,7 @@ impl Kind {
             return Role::ALL.into_iter().flat_map(Role::fields).collect();
         }
         let unnamed: &[Field] = if self == Self::Orders {
-            &[F::Handling, F::Unit, F::Outsourced, F::PartRevision, F::Done, F::MaterialSupply]
+            &[F::Handling, F::Unit, F::Outsourced, F::PartRevision, F::Done, F::MaterialSupply, F::Handover]
         } else {
             &[F::MoreShifts]
         };
@@ -319,6 +321,7 @@ impl Field {
             F::DeliveryAddress => "delivery-address",
             F::PlantNote => "note-to-plant",
             F::MaterialSupply => "material-supply",
+            F::Handover => "handover",
             F::Done => "done",
             F::Remaining => "remaining",
             F::Machine => "machine",
@@ -417,7 +420,7 @@ impl Field {
     /// The columns that an API field, such as `order.route[0].setup_s`, can come from.
     pub fn of_api(path: &str) -> &'static [Self] {
         const FIELDS: &[(&str, &[Field])] = &[
-            ("supplies", &[F::MaterialSupply]),
+            ("supplies", &[F::MaterialSupply, F::Handover]),
             ("contact_name", &[F::Contact]),
             ("contact_phone", &[F::Phone]),
             ("delivery_address", &[F::DeliveryAddress]),

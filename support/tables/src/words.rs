@@ -17,6 +17,16 @@ pub(crate) fn plant_supplies(text: &str) -> Option<bool> {
         .find_map(|(words, is_plant)| is_one_of(text, words).then_some(is_plant))
 }
 
+/// Whether a cell says that the plant delivers the parts, or that the buyer collects them.
+pub(crate) fn plant_delivers(text: &str) -> Option<bool> {
+    const DELIVER: &str =
+        "送货 送貨 送货上门 工厂送货 供方送货 供应商送货 配送 包送 含运费 deliver delivery delivered dap";
+    const COLLECT: &str =
+        "自提 自取 需方自提 客户自提 上门自提 collect collected collection pickup exw exworks";
+
+    if is_one_of(text, DELIVER) { Some(true) } else { is_one_of(text, COLLECT).then_some(false) }
+}
+
 /// Whether a text is one of the words.
 pub(crate) fn is_one_of(text: &str, list: &str) -> bool {
     let text = key(text);

@@ -25,7 +25,7 @@ use crate::review::PROBLEM_COLUMN;
 use crate::sheet::{Row, Sheet};
 use crate::step_names::StepNames;
 use crate::text::excerpt;
-use crate::words::{is_one_of, mentions, plant_supplies, spaced};
+use crate::words::{is_one_of, mentions, plant_delivers, plant_supplies, spaced};
 use crate::workbook::Workbook;
 use millpool_messages::{Message, msg};
 use millpool_proto::v1::Catalogue;
@@ -307,7 +307,7 @@ fn apply_mapping(
     }
 }
 
-/// Points out an ignored column that asks for the plant's material.
+/// Points out an ignored column that asks for the plant's material or for delivery.
 fn note_unread_supply(title: &str, values: &[&str], findings: &Findings) {
     let is_about_material = |text: &str| mentions(text, "料 material turnkey");
     if values.iter().any(|value| {
@@ -316,6 +316,15 @@ fn note_unread_supply(title: &str, values: &[&str], findings: &Findings) {
         let note = msg!(
             "table-supply-unread",
             "column '{title}' is not read; to have plants supply the material, read it as 'material-supply'",
+            title = excerpt(title)
+        );
+        findings.note(0, note);
+    }
+
+    if values.iter().any(|value| plant_delivers(value) == Some(true)) {
+        let note = msg!(
+            "table-handover-unread",
+            "column '{title}' is not read; to include delivery in the price, read it as 'handover'",
             title = excerpt(title)
         );
         findings.note(0, note);

@@ -57,8 +57,7 @@ pub struct TableOrder {
     pub(crate) is_repeat: bool,
     /// The part's revision as the table gives it.
     pub(crate) revision: String,
-    /// Whether the plant supplies the material; None if the table does not say.
-    pub(crate) with_material: Option<bool>,
+    pub(crate) supplies: supply::Choice,
     /// Its mass is stated, and not a default.
     pub(crate) has_mass: bool,
 }
@@ -176,8 +175,8 @@ pub fn review_with_library(
             }
         };
         contents.push(digest(&content(&order, &times, &names.classes), 10));
-        let with_material = supply::read(rows);
-        supply::apply(&mut order, with_material);
+        let supplies = supply::read(rows);
+        supply::apply(&mut order, supplies);
         if !has_mass && supply::has_any(&order) {
             let message = msg!(
                 "table-supply-needs-mass",
@@ -199,7 +198,7 @@ pub fn review_with_library(
                     identity,
                     is_repeat: known.is_some(),
                     revision: library::revision(rows),
-                    with_material,
+                    supplies,
                     has_mass,
                 },
             ));

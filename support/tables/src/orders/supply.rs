@@ -1,17 +1,34 @@
-//! Who supplies an order's material.
+//! Who supplies an order's material, and whether its parts are delivered.
 
 use super::grouping::Rows;
 use crate::columns::Field;
-use crate::words::plant_supplies;
+use crate::words::{plant_delivers, plant_supplies};
 use millpool_messages::msg;
-use millpool_proto::v1::{MaterialSupply, Order};
+use millpool_proto::v1::{Handover, MaterialSupply, Order};
 
-/// Whether the plant is to supply the material, if the table says so.
-pub(super) fn read(rows: &Rows) -> Option<bool> {
-    rows.agreed(&[Field::MaterialSupply], |record| record.parse(Field::MaterialSupply, parse))
+/// What a line's price is to include; None where the table does not say.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Choice {
+    pub material: Option<bool>,
+    pub delivery: Option<bool>,
 }
 
-fn parse(text: &str) -> Result<bool, String> {
+pub(super) fn read(rows: &Rows) -> Choice {
+    Choice {
+        material: rows
+            .agreed(&[Field::MaterialSupply], |record| record.parse(Field::MaterialSupply, material)),
+        delivery: rows.agreed(&[Field::Handover], |record| record.parse(Field::Handover, delivery)),
+    }
+}
+
+fn delivery(text: &str) -> Result<bool, String> {
+    plant_delivers(text).ok_or_else(|| {
+        msg!("table-expected-handover", "how the parts reach you: deliver (送货) or collect (自提)")
+            .into_sentence()
+    })
+}
+
+fn material(text: &str) -> Result<bool, String> {
     plant_supplies(text).ok_or_else(|| {
         msg!("table-expected-supply", "who supplies the material: plant (包工包料) or buyer (来料加工)")
             .into_sentence()
@@ -19,8 +36,16 @@ fn parse(text: &str) -> Result<bool, String> {
 }
 
 /// Applies a table's choice, if it has one. Material from the plant replaces the buyer's way of sending it.
-pub(crate) fn apply(order: &mut Order, with_material: Option<bool>) {
-    if let Some(material) = with_material.filter(|material| *material != has_material(order)) {
+pub(crate) fn apply(order: &mut Order, choice: Choice) {
+    if let Some(delivery) = choice.delivery.filter(|delivery| *delivery != has_delivery(order)) {
+        order.supplies.get_or_insert_default().delivery = delivery;
+    }
+    if let Some(delivery) = choice.delivery {
+        let handover = if delivery { Handover::Deliver } else { Handover::Collect };
+        order.options.get_or_insert_default().set_handover(handover);
+    }
+
+    if let Some(material) = choice.material.filter(|material| *material != has_material(order)) {
         order.supplies.get_or_insert_default().material = material;
     }
     if has_material(order)
@@ -34,6 +59,11 @@ pub(crate) fn apply(order: &mut Order, with_material: Option<bool>) {
 /// Whether the plant supplies the material.
 pub(crate) fn has_material(order: &Order) -> bool {
     order.supplies.is_some_and(|supplies| supplies.material)
+}
+
+/// Whether the price includes delivery.
+pub(crate) fn has_delivery(order: &Order) -> bool {
+    order.supplies.is_some_and(|supplies| supplies.delivery)
 }
 
 /// Whether the price includes anything that depends on the mass.

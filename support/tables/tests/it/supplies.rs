@@ -1,7 +1,7 @@
-//! The column that says who supplies the material.
+//! The columns that say who supplies the material, and whether the parts are delivered.
 
 use crate::{book, catalogue, clock};
-use millpool_proto::v1::{Booking, BookingStatus, MaterialSupply, Order, OrderOptions, Supplies};
+use millpool_proto::v1::{Booking, BookingStatus, Handover, MaterialSupply, Order, OrderOptions, Supplies};
 use millpool_tables::booked::{Booked, Standing};
 use millpool_tables::orders::{self, TableOrder};
 use millpool_tables::{Mapping, Review, Topic};
@@ -79,4 +79,47 @@ fn a_numbered_line_finds_the_booking_from_a_quotation() {
     let bookings =
         [Booking { order: Some(order), status: BookingStatus::Confirmed.into(), ..Default::default() }];
     assert!(matches!(Booked::new(&bookings, &catalogue, &clock).standing(&table), Standing::Changed(..)));
+}
+
+fn handed_over(value: &str) -> Review<Vec<TableOrder>> {
+    let mut mapping = Mapping::default();
+    mapping.answer(Topic::Columns, "交货方式", "handover");
+    let text = format!(
+        "order,qty,material,mass,size,due,process,run (min/piece),交货方式\nA,5,steel,6g,9x9x9,2027-02-01,mill,5,{value}\n"
+    );
+    orders::review(&book(text), &catalogue(), &[], &clock(), &mapping)
+}
+
+#[test]
+fn a_mapped_column_asks_for_delivery() {
+    for (value, handover) in
+        [("送货上门", Handover::Deliver), ("Pick-up", Handover::Collect), ("", Handover::Unspecified)]
+    {
+        let order = handed_over(value).content.unwrap().remove(0).order;
+
+        assert_eq!(order.supplies.unwrap_or_default().delivery, handover == Handover::Deliver, "{value}");
+        assert_eq!(order.options.unwrap_or_default().handover(), handover);
+    }
+    assert!(handed_over("随便").content.is_none());
+
+    let unmapped = review("交货方式", "送货", false);
+    assert!(unmapped.notes.iter().any(|note| note.english().contains("'handover'")));
+    assert_eq!(unmapped.content.unwrap()[0].order.supplies, None);
+}
+
+#[test]
+fn adding_delivery_keeps_the_other_options() {
+    let catalogue = catalogue();
+    let clock = clock();
+    let checked = OrderOptions { first_article: true, ..Default::default() };
+    let order = Some(Order { options: Some(checked.clone()), ..line("").order });
+    let bookings = [Booking { order, status: BookingStatus::Confirmed.into(), ..Default::default() }];
+    let booked = Booked::new(&bookings, &catalogue, &clock);
+    let table = handed_over("送货").content.unwrap().remove(0);
+
+    let amended = booked.amended(&table, &bookings[0]);
+
+    assert_eq!(booked.standing(&table), Standing::Changed(&bookings[0], vec!["handover"]));
+    assert_eq!(amended.supplies, Some(Supplies { delivery: true, ..Default::default() }));
+    assert_eq!(amended.options, Some(OrderOptions { handover: Handover::Deliver.into(), ..checked }));
 }

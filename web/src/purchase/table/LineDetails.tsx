@@ -23,6 +23,10 @@ function properties(t: Translate, format: Format): Record<string, Property> {
       t('Material from', '供料方式'),
       ({ supplies }) => (supplies?.material ? t('The plant', '包工包料') : t('You', '来料加工')),
     ],
+    handover: [
+      t('Delivery', '交货方式'),
+      ({ supplies }) => (supplies?.delivery ? t('Included', '含送货') : t('Not included', '不含送货')),
+    ],
     size: [t('Stock', '毛坯尺寸'), stockText],
     mass: [t('Mass each', '单重'), ({ massG }) => `${format.number(Number(massG) / 1000, 3)} kg`],
     route: [t('Route or times', '工艺路线或工时')],
