@@ -60,13 +60,18 @@ pub(super) fn key(buyer: &PrincipalId, (number, revision): (&str, &str)) -> Key 
     (buyer.clone(), part_key(number), revision_key(revision))
 }
 
-/// What precedes a part's number at the end of a reference. A spreadsheet can have it in another case, or without leading zeros.
+/// What every spreadsheet's spelling of a word has: its letters and digits, in lower case and without leading zeros.
+fn significant(word: &str) -> impl Iterator<Item = char> {
+    word.nfkc().flat_map(char::to_lowercase).filter(|c| c.is_alphanumeric()).skip_while(|c| *c == '0')
+}
+
+/// What precedes a part's number at the end of a reference.
 fn without_part<'a>(reference: &'a str, part: &str) -> Option<&'a str> {
     let mut rest = reference;
 
     for word in part.split_whitespace().rev() {
         let (head, last) = rest.trim_end().rsplit_once(char::is_whitespace)?;
-        if part_key(last).trim_start_matches('0') != part_key(word).trim_start_matches('0') {
+        if significant(last).ne(significant(word)) {
             return None;
         }
         rest = head;

@@ -4,7 +4,7 @@
 //! It is due at the earliest of their promises, so the plan must have all of them ready for that. Sub-lots can also join
 //! their order's first lot.
 
-use super::types::{PricedSupplies, SupplyRate};
+use super::types::{LotSupplies, PricedSupplies, SupplyRate};
 use crate::base::id::BookingId;
 use crate::orders::agreement::SharedDelivery;
 use crate::orders::booking::{Booking, Status};
@@ -32,12 +32,13 @@ struct Joined {
     fen: i64,
 }
 
-fn address(order: &Order) -> &str {
-    order.details.as_ref().map_or("", |details| details.delivery_address.trim())
+/// The delivery address, without spaces and line breaks.
+fn address(order: &Order) -> impl Iterator<Item = char> {
+    order.details.iter().flat_map(|details| details.delivery_address.chars()).filter(|c| !c.is_whitespace())
 }
 
 fn has_same_destination(a: &Order, b: &Order) -> bool {
-    a.is_same_purchase(b) && address(a) == address(b)
+    a.is_same_purchase(b) && address(a).eq(address(b))
 }
 
 /// Sets the delivery of `quantity` pieces, which may be a part of those that were priced.
@@ -259,6 +260,12 @@ impl State {
 
         if let Some(row) = self.supplies.lots.get_mut(&lot.id).map(Arc::make_mut) {
             set_delivery(&mut row.promised, lot.order.quantity, fen);
+        } else if fen > 0 {
+            // It has no supplies any more, but pays for a delivery that it has left.
+            let promised =
+                PricedSupplies { quantity: lot.order.quantity, delivery_fen: fen, ..Default::default() };
+            let row = LotSupplies { lot: lot.id, promised, operations: Vec::new(), material_at: 0 };
+            self.supplies.lots.put(lot.id, Arc::new(row));
         }
         self.put_booking(priced);
     }

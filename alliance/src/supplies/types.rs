@@ -126,7 +126,7 @@ pub struct LotSupplies {
     pub lot: BookingId,
     /// Their part of its promised price.
     pub promised: PricedSupplies,
-    /// One per operation.
+    /// One per operation; none if it only pays for a delivery that it has left.
     pub operations: Vec<AgreedSupplies>,
     /// When the blanks are ready for the first operation; 0 until that is placed.
     pub material_at: i64,

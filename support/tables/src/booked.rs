@@ -305,7 +305,7 @@ impl<'a> Booked<'a> {
             ("quantity", new.quantity == old.quantity),
             ("material", fold(&new.material) == fold(&old.material)),
             ("material supply", table.supplies.material.is_none_or(|new| new == supply::has_material(old))),
-            ("handover", table.supplies.delivery.is_none_or(|new| new == supply::has_delivery(old))),
+            ("handover", table.supplies.delivery.is_none_or(|new| supply::is_handed_over(old, new))),
             ("size", new.size == old.size),
             ("mass", new.mass_g == old.mass_g || !table.has_mass && supply::has_any(old)),
             ("route", table.is_repeat || self.same_route(new, old)),

@@ -8,8 +8,8 @@ use crate::output::Output;
 use crate::parse::Clock;
 use millpool_messages::{Message, msg};
 use millpool_proto::v1::{
-    AmendBookingRequest, BookOrderListRequest, BookRequest, CancelOrderListRequest, ListedOrder, Objective,
-    Order, OrderList, OrderListRow, PlanOrderListRequest, QuoteRequest, Terms,
+    AmendBookingRequest, BookOrderListRequest, BookRequest, CancelOrderListRequest, GetBookingRequest,
+    ListedOrder, Objective, Order, OrderList, OrderListRow, PlanOrderListRequest, QuoteRequest, Terms,
 };
 use millpool_tables::orders::TableOrder;
 use prost::Message as _;
@@ -222,6 +222,17 @@ impl Importer<'_> {
             }),
             Err(error) => self.refused(order, error),
         }
+    }
+
+    /// Reads the amended bookings again, because one amendment can lower another's share of a delivery.
+    pub async fn refresh_amended(&self, states: &mut [State]) -> Result<(), Failure> {
+        for state in states {
+            if let State::Amended { booking, .. } = state {
+                let request = GetBookingRequest { booking_id: booking.id.clone(), consistency: None };
+                *booking = self.client.get_booking(request).await?.booking.unwrap_or_default();
+            }
+        }
+        Ok(())
     }
 
     /// A refusal of the order as its state. Any other error ends the import.

@@ -203,6 +203,11 @@ fn amendments(
     requests.collect()
 }
 
+/// Whether the price includes delivery before or after an amendment.
+fn has_delivery(request: &AmendBookingRequest) -> bool {
+    request.order.iter().chain(&request.base_order).any(|order| order.supplies.is_some_and(|it| it.delivery))
+}
+
 enum Ended {
     Done,
     /// An order was refused in the preview, so nothing was changed.
@@ -234,7 +239,13 @@ async fn carry_out(
     if !args.skip_refused && states.iter().any(|state| matches!(state, State::Refused(_))) {
         return Ok(Ended::Blocked);
     }
+    let may_share_delivery = amendments.iter().filter(|(_, request)| has_delivery(request)).count() > 1;
     if !args.commits() {
+        if may_share_delivery {
+            output.notice(
+                "Each change is priced alone. Orders that end up in one delivery pay its minimum once.",
+            )?;
+        }
         return Ok(Ended::Done);
     }
     let committed = async {
@@ -244,6 +255,9 @@ async fn carry_out(
                 // The amendment may have taken hours that the preview used.
                 importer.list.take();
             }
+        }
+        if may_share_delivery {
+            importer.refresh_amended(states).await?;
         }
         for batch in batches.iter().filter(|_| args.book) {
             importer.submit(batch, true, states, output).await?;

@@ -83,7 +83,10 @@ pub(super) fn check_contact(order: &Order) -> Result<(), Refusal> {
         .into_iter()
         .chain(address);
     let Some((field, value)) = needed.find(|(_, value)| value.trim().is_empty()) else { return Ok(()) };
-    let accepted = msg!("accepted-contact", "a value, so that the plant can hand over the parts");
+    let accepted = msg!(
+        "accepted-contact",
+        "a value; the plant needs a contact and a phone number to hand over the parts, and an address to deliver them"
+    );
     Err(Refusal::of_field(Reason::InvalidField, &format!("order.details.{field}"), value, accepted))
 }
 

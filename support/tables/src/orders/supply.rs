@@ -61,8 +61,14 @@ pub(crate) fn has_material(order: &Order) -> bool {
     order.supplies.is_some_and(|supplies| supplies.material)
 }
 
+/// Whether a booked order agrees with a table's choice of delivery.
+pub(crate) fn is_handed_over(order: &Order, delivery: bool) -> bool {
+    let is_sent = order.options.as_ref().is_some_and(|options| options.handover() == Handover::Deliver);
+    if delivery { has_delivery(order) } else { !is_sent }
+}
+
 /// Whether the price includes delivery.
-pub(crate) fn has_delivery(order: &Order) -> bool {
+fn has_delivery(order: &Order) -> bool {
     order.supplies.is_some_and(|supplies| supplies.delivery)
 }
 

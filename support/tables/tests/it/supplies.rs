@@ -123,3 +123,17 @@ fn adding_delivery_keeps_the_other_options() {
     assert_eq!(amended.supplies, Some(Supplies { delivery: true, ..Default::default() }));
     assert_eq!(amended.options, Some(OrderOptions { handover: Handover::Deliver.into(), ..checked }));
 }
+
+#[test]
+fn collecting_replaces_a_delivery_without_a_price() {
+    let catalogue = catalogue();
+    let clock = clock();
+    let options = Some(OrderOptions { handover: Handover::Deliver.into(), ..Default::default() });
+    let order = Some(Order { options, ..line("").order });
+    let bookings = [Booking { order, status: BookingStatus::Confirmed.into(), ..Default::default() }];
+    let table = handed_over("自提").content.unwrap().remove(0);
+
+    let standing = Booked::new(&bookings, &catalogue, &clock).standing(&table);
+
+    assert_eq!(standing, Standing::Changed(&bookings[0], vec!["handover"]));
+}

@@ -7,7 +7,7 @@ import type { Order } from '../../gen/millpool/v1/booking_pb';
 import { useT } from '../../i18n';
 import { useServerText } from '../../i18n/server';
 import { useFormat } from '../../lib/format';
-import { amendmentService } from '../../orders/api';
+import { amendmentService, bookingService } from '../../orders/api';
 import { Pill } from '../../ui/Pill';
 import { PlainTable } from '../../ui/PlainTable';
 import { ProblemAlert } from '../../ui/ProblemAlert';
@@ -57,6 +57,19 @@ async function commit(line: Line, offer: NonNullable<Change['offer']>, signal: A
     if (isTransient(problem)) throw error;
     return { problem, ...(await preview(line, signal)) };
   }
+}
+
+/** A later amendment can lower an earlier one's share of a delivery. */
+async function refreshed({ row }: Line, change: Change): Promise<Change> {
+  const { offer, isDone } = change;
+  if (!offer || !isDone) return change;
+
+  const { booking } = await bookingService.getBooking({ bookingId: row.bookingId });
+  return { ...change, offer: { ...offer, response: { ...offer.response, booking } } };
+}
+
+function hasDelivery({ row, booking }: Line): boolean {
+  return [row.amended, booking?.order].some((order) => order?.supplies?.delivery);
 }
 
 function Result({ line, change: { offer, problem, isDone } = {} }: { line: Line; change?: Change }): ReactNode {
@@ -122,7 +135,16 @@ export function AmendLines({
   const amend = useWrite<void, void>(async () => {
     const { signal } = stop.current!;
     await saveMapping();
-    for (const { line, offer } of accepted) if (!signal.aborted) update(line, await commit(line, offer, signal));
+
+    const delivered = new Map<Line, Change>();
+    for (const { line, offer } of accepted) {
+      if (signal.aborted) return;
+      const change = await commit(line, offer, signal);
+      update(line, change);
+      if (hasDelivery(line)) delivered.set(line, change);
+    }
+
+    for (const [line, change] of delivered) update(line, await refreshed(line, change));
   });
   const feeFen = accepted.reduce((sum, { offer }) => sum + offer.response.feeFen, 0n);
   const [done, waiting] = [[...changes.values()].filter(({ isDone }) => isDone).length, lines.length - changes.size];
@@ -167,6 +189,14 @@ export function AmendLines({
           },
         ]}
       />
+      {accepted.filter(({ line }) => hasDelivery(line)).length > 1 && (
+        <p className="small-print">
+          {t(
+            'Each change is priced alone. Orders that end up in one delivery pay its minimum once.',
+            '以上为逐单报价；修改后同车送货的订单只收一次起步运费。',
+          )}
+        </p>
+      )}
       <ProblemAlert problem={amend.problem} />
       <div className="import-actions">
         <span role="status">{status.filter(Boolean).join(' · ')}</span>

@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react';
 import { useCatalogue } from '../../api/catalogue';
 import type { Order } from '../../gen/millpool/v1/booking_pb';
+import { Handover } from '../../gen/millpool/v1/fulfilment_terms_pb';
 import type { StepRow } from '../../gen/millpool/web/v1/web_pb';
 import { type Translate, useT } from '../../i18n';
 import { type Format, useFormat } from '../../lib/format';
@@ -25,7 +26,10 @@ function properties(t: Translate, format: Format): Record<string, Property> {
     ],
     handover: [
       t('Delivery', '交货方式'),
-      ({ supplies }) => (supplies?.delivery ? t('Included', '含送货') : t('Not included', '不含送货')),
+      ({ supplies, options }) => {
+        if (options?.handover === Handover.COLLECT) return t('You collect', '自提');
+        return supplies?.delivery ? t('Included', '含送货') : t('Not included', '不含送货');
+      },
     ],
     size: [t('Stock', '毛坯尺寸'), stockText],
     mass: [t('Mass each', '单重'), ({ massG }) => `${format.number(Number(massG) / 1000, 3)} kg`],

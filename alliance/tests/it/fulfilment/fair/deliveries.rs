@@ -151,9 +151,12 @@ fn named(reference: &str, part: &str) -> Order {
 
 #[test]
 fn a_line_stays_in_its_purchase_however_the_sheet_spells_it() {
-    for (reference, part) in
-        [("PO-1 ab-1", "AB-1"), ("PO-1 42", "0042"), ("PO-1 ＡＢ 7", "AB 07"), ("PO-1 AB #2027-02-01", "AB")]
-    {
+    for (reference, part) in [
+        ("PO-1 φ20–ab", "Φ20-AB"),
+        ("PO-1 42", "0042"),
+        ("PO-1 ＡＢ 7", "AB 07"),
+        ("PO-1 AB #2027-02-01", "AB"),
+    ] {
         assert_eq!(price(&purchase(named(reference, part))), 9200, "{reference}");
     }
     assert_eq!(price(&purchase(named("PO-1 #7", ""))), 12_000);
@@ -383,6 +386,21 @@ fn an_amendment_pays_for_the_trip_that_it_adds() {
     shop.on(first()).deliver();
     shop.on(second()).deliver();
     assert_eq!(shop.fen(["bo", "a"]), [21_200; 2]);
+}
+
+#[test]
+fn a_purchase_that_drops_its_delivery_pays_for_none() {
+    let collected = || line().with_supplies(Supplies::default());
+    let mut shop = purchase(line());
+
+    shop.on(first()).amend(collected(), one_lot(20, &[("a", tuesday(9))])).unwrap();
+    assert_eq!(shop.lines(), [(LineKind::Machining, 9000), (LineKind::Delivery, 2800)]);
+
+    shop.on(second()).amend(collected(), one_lot(20, &[("a", tuesday(11))])).unwrap();
+    assert_eq!([first(), second()].map(|id| price(shop.on(id))), [9000; 2]);
+    shop.on(first()).deliver();
+    shop.on(second()).deliver();
+    assert_eq!(shop.fen(["bo", "a"]), [18_000; 2]);
 }
 
 #[test]
