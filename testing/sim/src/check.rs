@@ -361,6 +361,9 @@ impl Replayed {
             Command::Arrange { change: Change::Amend { booking, .. }, .. } => Some(*booking),
             _ => None,
         };
+        // An amendment can remove a sub-lot, whose id a remake then takes.
+        self.promised.retain(|id, _| amended != Some(id.whole()) || self.state.bookings().get(id).is_some());
+
         for (id, booking) in &outcome.changes.bookings {
             let now = (booking.promise.by, booking.promise.price.total_fen());
             // A booking's sub-lots share one promised date.
