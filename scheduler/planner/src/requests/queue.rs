@@ -5,6 +5,9 @@
 //! requests, so only a caller that floods it is refused. (Longest queue drop: Suter, Lakshman, Stiliadis and Choudhury, "Design
 //! considerations for supporting TCP with per-flow queueing", 1998.)
 //!
+//! When a request times out, its queue shrinks to the number that were served while it waited. The excess is then refused at once,
+//! which costs less. The queue grows by one with each request that it serves, and has its full size again after an idle second.
+//!
 //! A search for a long route takes hundreds of times as long as other entries, so round robin alone would starve them. After a
 //! search, new work therefore yields to the other queues for as long as the search took. Within new work, the caller with the
 //! longest backoff yields to the other callers.
@@ -21,6 +24,8 @@ use tokio::time::Instant;
 
 /// Most requests in each queue; more fail with `Overloaded`.
 pub const QUEUE_MAX: usize = 1024;
+/// A queue shrinks no further, because a timeout can also come from a single slow request.
+const QUEUE_MIN: usize = 128;
 /// Longest wait before a request fails with `Overloaded`. A retry serves the caller better than a response after its timeout.
 const WAIT_MAX: Duration = Duration::from_secs(1);
 /// Longest backoff. It is well below `WAIT_MAX`, because a search's measured time can include a repair that followed it.
@@ -70,17 +75,47 @@ impl Task {
     }
 }
 
-/// A request, and when it was queued.
-type Waiting = (Task, Instant);
+/// A queued request.
+struct Waiting {
+    task: Task,
+    since: Instant,
+    /// The queue's `served` at that time.
+    served_before: usize,
+}
+
+/// A request that leaves its queue.
+struct Turn {
+    requester: Requester,
+    task: Task,
+    is_overdue: bool,
+}
 
 /// One of the queues.
-#[derive(Default)]
 struct Queue {
     /// Each caller's requests, oldest first; never empty.
     of: BTreeMap<Requester, VecDeque<Waiting>>,
     /// The same callers, in round-robin order.
     turns: VecDeque<Requester>,
     len: usize,
+    /// The length at which it is full.
+    capacity: usize,
+    /// The number of requests that have left it in time.
+    served: usize,
+    /// When a request last left it.
+    last_turn: Option<Instant>,
+}
+
+impl Default for Queue {
+    fn default() -> Queue {
+        Queue {
+            of: BTreeMap::new(),
+            turns: VecDeque::new(),
+            len: 0,
+            capacity: QUEUE_MAX,
+            served: 0,
+            last_turn: None,
+        }
+    }
 }
 
 impl Queue {
@@ -92,29 +127,33 @@ impl Queue {
     }
 
     fn has_room_for(&mut self, requester: &Requester) -> bool {
-        self.len < QUEUE_MAX || self.victim_for(requester).is_some()
+        self.len < self.capacity || self.victim_for(requester).is_some()
     }
 
     /// Queues a request. If the queue is full, returns the dropped one: this request, or the newest of the caller with the
     /// most.
     fn push(&mut self, requester: Requester, task: Task) -> Option<Task> {
+        if self.len == 0 && self.last_turn.is_some_and(|at| at.elapsed() >= WAIT_MAX) {
+            self.capacity = QUEUE_MAX;
+        }
+
         let mut dropped = None;
-        if self.len < QUEUE_MAX {
+        if self.len < self.capacity {
             self.len += 1;
         } else {
             let Some(most) = self.victim_for(&requester) else { return Some(task) };
-            dropped = most.pop_back().map(|(newest, _)| newest);
+            dropped = most.pop_back().map(|newest| newest.task);
         }
         let waiting = self.of.entry(requester).or_insert_with_key(|requester| {
             self.turns.push_back(requester.clone());
             VecDeque::new()
         });
-        waiting.push_back((task, Instant::now()));
+        waiting.push_back(Waiting { task, since: Instant::now(), served_before: self.served });
         dropped
     }
 
     /// The oldest request of the next caller. A caller that is `backing_off` keeps its position and lets one other pass.
-    fn pop(&mut self, backing_off: Option<&Requester>) -> Option<(Requester, Waiting)> {
+    fn pop(&mut self, backing_off: Option<&Requester>) -> Option<Turn> {
         let lets_pass = self.turns.len() > 1 && self.turns.front() == backing_off;
         let requester = self.turns.remove(usize::from(lets_pass))?;
         let waiting = self.of.get_mut(&requester)?;
@@ -124,7 +163,14 @@ impl Queue {
             false => self.turns.push_back(requester.clone()),
         }
         self.len -= 1;
-        Some((requester, oldest))
+        self.last_turn = Some(Instant::now());
+
+        let is_overdue = oldest.since.elapsed() > WAIT_MAX;
+        self.served += usize::from(!is_overdue);
+        let capacity = if is_overdue { self.served - oldest.served_before } else { self.capacity + 1 };
+        self.capacity = capacity.clamp(QUEUE_MIN, QUEUE_MAX);
+
+        Some(Turn { requester, task: oldest.task, is_overdue })
     }
 }
 
@@ -216,11 +262,11 @@ impl Receiver {
             // Yields to the runtime as a channel does, so that a full queue cannot starve timers.
             tokio::task::coop::consume_budget().await;
             match self.pop() {
-                Some((task, since)) if since.elapsed() <= WAIT_MAX => return Some(task),
-                Some((overdue, _)) => {
+                Some(turn) if !turn.is_overdue => return Some(turn.task),
+                Some(overdue) => {
                     self.search = None;
                     metrics::counter!("millpool_planner_overdue_total").increment(1);
-                    overdue.fail(Failure::Overloaded);
+                    overdue.task.fail(Failure::Overloaded);
                 }
                 None => self.wakeups.recv().await?,
             }
@@ -235,7 +281,7 @@ impl Receiver {
         }
     }
 
-    fn pop(&mut self) -> Option<Waiting> {
+    fn pop(&mut self) -> Option<Turn> {
         let now = Instant::now();
         let backing_off =
             self.backoff.as_ref().filter(|(_, until)| now < *until).map(|(requester, _)| requester);
@@ -243,12 +289,12 @@ impl Receiver {
         in_turn.rotate_left(self.served_last as usize + 1);
         in_turn.sort_by_key(|kind| *kind == Kind::NewWork && backing_off.is_some());
         let mut queues = self.queues.lock();
-        let (kind, (requester, waiting)) = in_turn.into_iter().find_map(|kind| {
+        let (kind, turn) = in_turn.into_iter().find_map(|kind| {
             Some((kind, queues[kind as usize].pop(backing_off.filter(|_| kind == Kind::NewWork))?))
         })?;
         self.served_last = kind;
-        self.search = (kind == Kind::NewWork).then_some((requester, now));
-        Some(waiting)
+        self.search = (kind == Kind::NewWork).then(|| (turn.requester.clone(), now));
+        Some(turn)
     }
 
     /// The length of the longest queue.
@@ -260,8 +306,8 @@ impl Receiver {
 impl Drop for Receiver {
     fn drop(&mut self) {
         self.wakeups.close();
-        while let Some((task, _)) = self.pop() {
-            task.fail(Failure::Stopped);
+        while let Some(turn) = self.pop() {
+            turn.task.fail(Failure::Stopped);
         }
     }
 }

@@ -710,6 +710,26 @@ async fn bookings_do_not_starve_other_requests() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn after_a_timeout_a_queue_holds_only_what_it_serves_in_a_second() {
+    let (planner, mut tasks) = crowded();
+    for _ in 0..200 {
+        tasks.next().await;
+    }
+    tokio::time::advance(Duration::from_millis(1001)).await;
+    assert!(tokio::time::timeout(Duration::from_millis(1), tasks.next()).await.is_err());
+
+    waiting(&planner, "bo", 200);
+    assert!(is_turned_away(&planner, "bo"));
+    waiting(&planner, "cy", 1);
+
+    for _ in 0..200 {
+        tasks.next().await;
+    }
+    tokio::time::advance(Duration::from_secs(1)).await;
+    waiting(&planner, "bo", QUEUE_MAX);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_request_times_out_after_a_second() {
     let (planner, mut tasks) = crowded();
     let (late, served) = tokio::join!(planner.execute(operator(), None, Command::Tick), async {

@@ -8,7 +8,7 @@ use axum::middleware::{Next, from_fn_with_state};
 use axum::response::Response;
 use futures::Stream;
 use millpool_scheduler_service::drawings::mirror::{Mirror, file_service};
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::watch;
@@ -50,16 +50,16 @@ pub fn plain_server() -> Server {
 /// The services of the public API, with reflection.
 pub fn services(core: &Core) -> Routes {
     let routes = api::add_services(REFLECTION.clone(), core);
-    Routes::from(routes.into_axum_router().layer(from_fn_with_state(core.clone(), admit))).prepare()
+    Routes::from(routes.into_axum_router().layer(from_fn_with_state(Arc::new(core.clone()), admit))).prepare()
 }
 
 /// Authorises a request and checks its size before a handler decodes it.
-async fn admit(Shared(core): Shared<Core>, request: axum::extract::Request, next: Next) -> Response {
+async fn admit(Shared(core): Shared<Arc<Core>>, request: axum::extract::Request, next: Next) -> Response {
     core.receive(request, next).await.unwrap_or_else(Status::into_http)
 }
 
 /// Gives the response an id, and logs and translates an error.
-async fn identify(Shared(core): Shared<Core>, request: axum::extract::Request, next: Next) -> Response {
+async fn identify(Shared(core): Shared<Arc<Core>>, request: axum::extract::Request, next: Next) -> Response {
     api::Exchange::begin(&core, &request).finish_grpc(next.run(request).await)
 }
 
@@ -72,7 +72,7 @@ where
 {
     let (health, health_service) = tonic_health::server::health_reporter();
     tokio::spawn(health::report(core.clone(), health));
-    let routes = services(&core).into_axum_router().layer(from_fn_with_state(core, identify));
+    let routes = services(&core).into_axum_router().layer(from_fn_with_state(Arc::new(core), identify));
 
     let served = server
         .concurrency_limit_per_connection(REQUESTS_PER_CONNECTION_MAX)

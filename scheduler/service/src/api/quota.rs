@@ -198,17 +198,19 @@ impl Core {
             None => request,
             Some(operation) => {
                 let request = account.whole(request, &mut open).await?;
+
+                // The planner would refuse it too, but only after the cost of decoding it.
+                if books && self.planner.is_crowded_for(&caller) {
+                    observe(path::Book, Instant::now(), Code::ResourceExhausted);
+                    return Ok(overloaded());
+                }
+
                 let (begun, message) = (Instant::now(), request.body().get(FRAME_HEAD..).unwrap_or_default());
                 check_lists(operation.path, message)
                     .inspect_err(|status| observe(operation.path, begun, status.code()))?;
                 request.map(Body::from)
             }
         };
-        // The planner would say the same; but what goes into reading an order that is refused is missed by those that are made.
-        if books && self.planner.is_crowded_for(&caller) {
-            observe(path::Book, Instant::now(), Code::ResourceExhausted);
-            return Ok(overloaded());
-        }
         Ok(next.run(request).await.map(|body| account.answer(body, open, first)))
     }
 }
