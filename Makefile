@@ -157,8 +157,9 @@ sim: bins-$(STRESS_PROFILE) ## Whole clusters under faults in simulated time: ma
 	$(say) "Simulation: $(SEEDS) seeds"
 	@$(STRESS_BIN)/millpool-sim --seeds $(SEEDS) --from $(FROM)
 
-# Seeds that found a fault: three ran two own steps on one machine, and the last left a member unaware of a late order.
-KEPT_SEEDS := 990011 990035 990043 8910075
+# Seeds that found a fault: three ran two own steps on one machine, one left a member unaware of a late order, and one moved
+# a frozen step without need.
+KEPT_SEEDS := 990011 990035 990043 8910075 9070003
 
 sim-short: bins-$(TEST_PROFILE)
 	$(say) "Simulation: seeds 1 to 4, and $(KEPT_SEEDS)"

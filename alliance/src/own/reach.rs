@@ -11,6 +11,8 @@ pub(super) struct Reach {
     queues: Vec<bool>,
     /// By whole order: one of its steps or limits has moved.
     orders: Vec<bool>,
+    /// By machine: one of its steps was derived again.
+    derived: Vec<bool>,
 }
 
 impl Reach {
@@ -19,6 +21,7 @@ impl Reach {
         Reach {
             is_total: true,
             queues: machines.clone(),
+            derived: machines.clone(),
             machines,
             orders: vec![true; timing.book.orders.len()],
         }
@@ -29,7 +32,8 @@ impl Reach {
         let mut orders = vec![false; timing.book.orders.len()];
         timing.shipments.keys().for_each(|order| orders[*order] = true);
 
-        Reach { is_total: false, queues: vec![false; machines.len()], machines, orders }
+        let none = vec![false; machines.len()];
+        Reach { is_total: false, queues: none.clone(), derived: none, machines, orders }
     }
 
     pub(super) fn is_total(&self) -> bool {
@@ -45,6 +49,10 @@ impl Reach {
             || task.machine.is_some_and(|m| self.machines[m as usize] || self.queues[m as usize])
     }
 
+    pub(super) fn has_derived_on(&self, machine: usize) -> bool {
+        self.derived[machine]
+    }
+
     pub(super) fn add_order(&mut self, whole: usize) {
         self.orders[whole] = true;
     }
@@ -52,7 +60,10 @@ impl Reach {
     /// Records a task that was derived again. One that stays in its place shields the rest of its queue.
     pub(super) fn record(&mut self, whole: usize, task: &Task, has_moved: bool) {
         self.orders[whole] |= has_moved;
-        if let Some(m) = task.machine.filter(|_| has_moved || task.start != 0) {
+
+        let Some(m) = task.machine else { return };
+        self.derived[m as usize] = true;
+        if has_moved || task.start != 0 {
             self.queues[m as usize] = has_moved;
         }
     }

@@ -4,6 +4,7 @@ use super::book::Book;
 use super::edit::Edit;
 use super::plan::{Held, Plan};
 use super::positions::Positions;
+use super::reach::Reach;
 use crate::base::declare::tables;
 use crate::base::id::{MachineId, MemberId};
 use crate::base::table::Index;
@@ -60,24 +61,50 @@ impl Tables {
     pub(super) fn put_plan(&mut self, plan: Arc<Plan>) -> Vec<MachineId> {
         let mean_length = plan.sequence.len() / plan.working.len().max(1);
         let mut lines: Vec<_> = plan.working.iter().map(|_| Vec::with_capacity(2 * mean_length)).collect();
-        for (index, task) in plan.sequence.iter().map(|t| (*t, &plan.tasks[*t as usize])) {
-            if let (true, Some(m), Some(planned)) = (task.is_open(), task.machine, task.window()) {
-                let latest = Window::new(task.latest_start, task.latest_end);
-                let since = task.set_up_since.map_or(task.start, |since| since.min(task.start));
-                lines[m as usize].push(Held { task: index, planned, latest, since });
+        for &t in &plan.sequence {
+            if let Some((m, held)) = plan.tasks[t as usize].machine.zip(held_by(&plan, t)) {
+                lines[m as usize].push(held);
             }
         }
+
+        self.put_lines(plan, lines.into_iter().enumerate())
+    }
+
+    /// The same after pool work has pushed some steps. They keep their machines, so only the lines in reach are read.
+    pub(super) fn put_pushed_plan(&mut self, plan: Arc<Plan>, reach: &Reach) -> Vec<MachineId> {
+        let Some(book) = self.books.get(&plan.member).filter(|_| !reach.is_total()) else {
+            return self.put_plan(plan);
+        };
+
+        let mut lines = Vec::new();
+        for (m, machine) in book.machines.iter().enumerate().filter(|(m, _)| reach.has_derived_on(*m)) {
+            let Some(old) = self.lines.get(&(plan.member.clone(), machine.id.clone())) else { continue };
+            lines.push((m, old.iter().filter_map(|held| held_by(&plan, held.task)).collect()));
+        }
+
+        self.put_lines(plan, lines.into_iter())
+    }
+
+    /// Stores a plan with the lines of some machines, by their index.
+    fn put_lines(
+        &mut self,
+        plan: Arc<Plan>,
+        lines: impl Iterator<Item = (usize, Vec<Held>)>,
+    ) -> Vec<MachineId> {
+        let machines = self.books.get(&plan.member).map_or(&[][..], |book| &book.machines);
         let mut changed = Vec::new();
-        for (machine, mut line) in
-            self.books.get(&plan.member).into_iter().flat_map(|book| &book.machines).zip(lines)
-        {
-            line.sort_by_key(|held| held.planned);
+
+        for (m, mut line) in lines {
+            let Some(machine) = machines.get(m) else { continue };
             let key = (plan.member.clone(), machine.id.clone());
+            line.sort_by_key(|held| held.planned);
+
             if self.lines.get(&key).is_none_or(|old| **old != *line) {
                 self.lines.put(key, line.into());
                 changed.push(machine.id.clone());
             }
         }
+
         self.plans.put(plan.member.clone(), plan);
         changed
     }
@@ -92,4 +119,14 @@ impl Tables {
             self.put_book(book);
         }
     }
+}
+
+/// The time that an open, planned step holds on its machine.
+fn held_by(plan: &Plan, index: u32) -> Option<Held> {
+    let task = &plan.tasks[index as usize];
+    let planned = task.window().filter(|_| task.is_open())?;
+    let latest = Window::new(task.latest_start, task.latest_end);
+    let since = task.set_up_since.map_or(task.start, |since| since.min(task.start));
+
+    Some(Held { task: index, planned, latest, since })
 }

@@ -83,13 +83,7 @@ impl State {
             });
             let members = saved.filter_map(|m| self.member_with_breakdown(self.bookings().was(&m.booking)?));
             members.for_each(|member| raise(member, Impact::WorkingTime));
-            for (_, old, new) in self.stations().changed() {
-                let closed =
-                    old.zip(new).filter(|(old, new)| has_closed_under_work(old, new, moves, self.now));
-                if let Some(member) = closed.and_then(|(_, station)| self.owner_of_station(station)) {
-                    raise(member, Impact::WorkingTime);
-                }
-            }
+            self.follow_dropped_overtime(moves, push, &mut impacts);
         }
         self.follow_impacts(impacts, push)?;
 
@@ -99,6 +93,30 @@ impl State {
             }
         }
         Ok(())
+    }
+
+    /// Work that a repair leaves without its overtime ends later. That is a fact for a member whose own work cannot be pushed.
+    fn follow_dropped_overtime(
+        &mut self,
+        moves: &[Move],
+        push: Push,
+        impacts: &mut BTreeMap<MemberId, Impact>,
+    ) {
+        let mut members = BTreeSet::new();
+        for (_, old, new) in self.stations().changed() {
+            let closed = old.zip(new).filter(|(old, new)| has_closed_under_work(old, new, moves, self.now));
+            members.extend(closed.and_then(|(_, station)| self.owner_of_station(station)).cloned());
+        }
+
+        for member in &members {
+            let may_push =
+                self.format >= Format::V19 && impacts.get(member).is_none_or(|it| *it == Impact::Times);
+            if may_push && self.push_own_work(member, push).is_ok() {
+                impacts.remove(member);
+            } else {
+                raise(impacts, member, Impact::WorkingTime);
+            }
+        }
     }
 
     /// The member of each own order that a repair has brought back on time.
@@ -224,7 +242,9 @@ impl State {
         };
         let uses_reserve =
             plan.outlooks.iter().zip(&before.outlooks).any(|(new, old)| new.is_worse_than(old));
-        if (0..plan.tasks.len()).any(is_displaced)
+        let moved_orders =
+            (0..book.orders.len()).filter(|order| reach.has_order(timing.positions.whole_order(*order)));
+        if moved_orders.flat_map(|order| timing.positions.route(order)).any(is_displaced)
             || uses_reserve && (keeps_reserves || (0..book.orders.len()).any(is_later))
         {
             return Err(Refusal::new(
@@ -238,7 +258,7 @@ impl State {
         }
         timing.backward(&mut plan, &mut reach);
         plan.next_due = plan.next_due.min(before.next_due);
-        self.changes.machines.extend(self.own.put_plan(Arc::new(plan)));
+        self.changes.machines.extend(self.own.put_pushed_plan(Arc::new(plan), &reach));
         Ok(())
     }
 
