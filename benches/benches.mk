@@ -6,9 +6,10 @@ BENCHMARKS ?= promises replay alliance live fjsp lateness catch-up own-orders pa
 bench: data build ## Every published figure, into target/bench (two hours): make bench DATA=DIR [BENCHMARKS="load etcd"]
 	@benches/run $(TARGET_DIR)/bench $(BENCHMARKS)
 
-# millpool-load exits with 1 for a figure beyond its limit. `make bench` records that figure and goes on.
+# millpool-load exits with 1 for a figure beyond its limit. Only the two release checks fail for that, and not under `make bench`.
 LOAD_TOOL := $(RELEASE_BIN)/millpool-load
-LOAD_END = $(LOAD) $(if $(RECORDING),|| [ $$? = 1 ])
+LOAD_END = $(LOAD) || [ $$? = 1 ]
+CHECK_END = $(if $(RECORDING),$(LOAD_END),$(LOAD))
 EXAMPLE := --release --locked --quiet --example
 POOL := --machines 300 --seed 301
 
@@ -26,7 +27,7 @@ bench-replay: build ## Eight simulated weeks over a range of demand; writes docs
 
 bench-alliance: build ## Plans and bounds for generated alliances of 12 to 3,000 machines; options in ALLIANCE=
 	@$(CARGO) build $(EXAMPLE) alliance_instance
-	@python3 benches/solver/bench.py alliance --seeds 301 $(ALLIANCE)
+	@python3 benches/solver/bench.py alliance --seeds 301 --seconds 30 $(ALLIANCE)
 
 bench-live: build ## The live plan under steady arrivals against 60 s offline on its export
 	@$(LOAD_TOOL) live 1 --seconds 100 --seed 301 $(LOAD_END)
@@ -67,7 +68,7 @@ bench-beside-solver: build ## Booking latency with and without a busy optimiser
 	@$(LOAD_TOOL) beside solver --everyday $(POOL) --seconds 20 $(LOAD_END)
 
 bench-overload: build ## Throughput at ten times the capacity
-	@$(LOAD_TOOL) overload 10 --everyday $(POOL) --seconds 3 --solver off --separate-cores $(LOAD_END)
+	@$(LOAD_TOOL) overload 10 --everyday $(POOL) --seconds 3 --solver off --separate-cores $(CHECK_END)
 
 bench-failover: build ## 30 leader failovers under load
 	@$(LOAD_TOOL) kills 30 --everyday $(POOL) $(LOAD_END)
@@ -92,7 +93,7 @@ MINUTES ?= 30
 
 bench-soak: soak
 soak: build ## Sustained high load for MINUTES=30
-	@$(LOAD_TOOL) soak $(MINUTES) --everyday $(POOL) $(LOAD_END)
+	@$(LOAD_TOOL) soak $(MINUTES) --everyday $(POOL) $(CHECK_END)
 
 bench-web: build web-setup ## Size of the buyer's first page, speed of the Gantt chart and, with DATA=DIR, of indications
 	@export MILLPOOL_BIN=$(RELEASE_BIN) MILLPOOL_DATA=$(abspath $(DATA)); $(NPM) run --silent bench
