@@ -96,6 +96,8 @@ async fn flooded(cluster: &Cluster, leader: usize, asked: usize) {
             flood.spawn(book(client.clone()));
         }
     }
+    // Refusals leave in batches.
+    tokio::time::sleep(Duration::from_millis(50)).await;
     settle().await;
     assert_eq!(refusals(&mut flood), QUEUE_MAX);
 

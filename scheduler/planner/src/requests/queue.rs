@@ -6,7 +6,7 @@
 //! considerations for supporting TCP with per-flow queueing", 1998.)
 //!
 //! When a request times out, its queue shrinks to the number that were served while it waited. The excess is then refused at once,
-//! which costs less. The queue grows by one with each request that it serves, and has its full size again after an idle second.
+//! which costs less. The queue grows slowly as it serves requests, and has its full size again after an idle second.
 //!
 //! A search for a long route takes hundreds of times as long as other entries, so round robin alone would starve them. After a
 //! search, new work therefore yields to the other queues for as long as the search took. Within new work, the caller with the
@@ -26,6 +26,8 @@ use tokio::time::Instant;
 pub const QUEUE_MAX: usize = 1024;
 /// A queue shrinks no further, because a timeout can also come from a single slow request.
 const QUEUE_MIN: usize = 128;
+/// A queue grows by one for this many served requests.
+const SERVED_PER_GROWTH: usize = 8;
 /// Longest wait before a request fails with `Overloaded`. A retry serves the caller better than a response after its timeout.
 const WAIT_MAX: Duration = Duration::from_secs(1);
 /// Longest backoff. It is well below `WAIT_MAX`, because a search's measured time can include a repair that followed it.
@@ -167,7 +169,8 @@ impl Queue {
 
         let is_overdue = oldest.since.elapsed() > WAIT_MAX;
         self.served += usize::from(!is_overdue);
-        let capacity = if is_overdue { self.served - oldest.served_before } else { self.capacity + 1 };
+        let grown = self.capacity + usize::from(self.served.is_multiple_of(SERVED_PER_GROWTH));
+        let capacity = if is_overdue { self.served - oldest.served_before } else { grown };
         self.capacity = capacity.clamp(QUEUE_MIN, QUEUE_MAX);
 
         Some(Turn { requester, task: oldest.task, is_overdue })

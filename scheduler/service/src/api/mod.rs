@@ -47,6 +47,7 @@ mod offline;
 mod operations;
 mod order;
 mod order_list;
+mod overload;
 mod overtime;
 mod own_job;
 mod own_work;
@@ -197,6 +198,7 @@ pub struct Core {
     agent_contacts: Arc<agent_contacts::AgentContacts>,
     agent_faults: Arc<agent_faults::AgentFaults>,
     exchanges: Arc<exchange::Exchanges>,
+    refusals: Arc<overload::Refusals>,
     feed_readers: Arc<events::Readers>,
     insights: Arc<insights::Insights>,
     order_lists: Arc<order_list::Registry>,
@@ -239,6 +241,7 @@ impl Core {
             agent_faults: Arc::default(),
             insights: Arc::new(insights::Insights::new(clock.now_s())),
             exchanges: Arc::default(),
+            refusals: Arc::default(),
             feed_readers: Arc::default(),
             order_lists: Arc::default(),
             own_drafts: Arc::default(),

@@ -2,9 +2,8 @@
 
 use super::list_length::check_lists;
 use super::path;
-use super::status::{failed_with, failure, interrupted, reasons};
+use super::status::{failed_with, interrupted, reasons};
 use super::{Core, Operation, bytes_read_max, routing::observe};
-use crate::planner::Failure;
 use axum::body::Body;
 use axum::extract::Request;
 use axum::http::HeaderMap;
@@ -16,7 +15,7 @@ use http_body_util::BodyExt as _;
 use millpool_alliance::command::Caller;
 use millpool_messages::msg;
 use std::collections::BTreeMap;
-use std::sync::{Arc, LazyLock, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::Instant;
@@ -170,13 +169,6 @@ fn untaken() -> HeaderMap {
     trailers
 }
 
-/// The refusal of a booking, encoded once because an overloaded node sends thousands a second.
-fn overloaded() -> Response {
-    static RESPONSE: LazyLock<Response<()>> = LazyLock::new(|| failure(Failure::Overloaded).into_http());
-
-    RESPONSE.clone().map(|()| Body::empty())
-}
-
 impl Core {
     /// Answers a request if its caller may call that, which is looked at before his message is read: what is small on the line may
     /// be large in memory. What is in no table is for every caller: the services themselves tell what there is, and what there is
@@ -202,7 +194,7 @@ impl Core {
                 // The planner would refuse it too, but only after the cost of decoding it.
                 if books && self.planner.is_crowded_for(&caller) {
                     observe(path::Book, Instant::now(), Code::ResourceExhausted);
-                    return Ok(overloaded());
+                    return Ok(self.refusals.respond().await);
                 }
 
                 let (begun, message) = (Instant::now(), request.body().get(FRAME_HEAD..).unwrap_or_default());
