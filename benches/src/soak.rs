@@ -39,8 +39,9 @@ pub(crate) async fn run(
         let resident: Vec<u64> = bytes.iter().map(|bytes| bytes >> 20).collect();
         let what = pace.name(&format!("minute {minute}, resident {resident:?} MiB: book"));
         results.add(&what, PEAK_CLIENTS, &sample);
-        // The leader, who optimises, takes now more and now less: a node in the middle says whether it adds up.
-        looks.push((booked, median(bytes.iter().map(|bytes| *bytes as f64).collect()) as u64));
+
+        // Any node can hold some 30 MiB more for a few minutes. Growth of the state or the log shows in all of them.
+        looks.push((booked, bytes.iter().copied().min().unwrap_or(0)));
     }
     results.check(&targets::IN_VAIN, in_vain as f64);
     // At first memory grows with what is remembered for a while.
