@@ -39,16 +39,48 @@ pub(crate) async fn run(
         let resident: Vec<u64> = bytes.iter().map(|bytes| bytes >> 20).collect();
         let what = pace.name(&format!("minute {minute}, resident {resident:?} MiB: book"));
         results.add(&what, PEAK_CLIENTS, &sample);
-
-        // Any node can hold some 30 MiB more for a few minutes. Growth of the state or the log shows in all of them.
-        looks.push((booked, bytes.iter().copied().min().unwrap_or(0)));
+        looks.push(Reading { booked, bytes });
     }
     results.check(&targets::IN_VAIN, in_vain as f64);
+
     // At first memory grows with what is remembered for a while.
-    if let Some(bytes) = slope(&looks[looks.len() / 3..]) {
-        results.check(&targets::MEMORY, bytes / 1024.0);
+    if let Some(growth) = Growth::of(&looks[looks.len() / 3..]) {
+        results.note(format!("fitted memory growth of each node: {:.0?} MiB", growth.by_node_mib));
+        results.check(&targets::MEMORY, growth.shared_kib);
+        results.check(&targets::NODE_GROWTH, growth.by_node_mib.into_iter().fold(0.0, f64::max));
     }
     Ok(())
+}
+
+/// Each node's memory after a number of bookings.
+struct Reading {
+    booked: u64,
+    bytes: Vec<u64>,
+}
+
+struct Growth {
+    /// Per booking, of whichever node is smallest. That is the steadiest measure of the state and the log.
+    shared_kib: f64,
+    /// From the first reading to the last.
+    by_node_mib: Vec<f64>,
+}
+
+impl Growth {
+    fn of(readings: &[Reading]) -> Option<Growth> {
+        let first = readings.first()?;
+        let booked = (readings.last()?.booked - first.booked) as f64;
+
+        let mut by_node_mib = Vec::new();
+        for node in 0..first.bytes.len() {
+            let own: Vec<_> =
+                readings.iter().filter_map(|it| Some((it.booked, *it.bytes.get(node)?))).collect();
+            by_node_mib.extend(slope(&own).map(|bytes| bytes * booked / f64::from(1 << 20)));
+        }
+
+        let smallest: Vec<_> =
+            readings.iter().filter_map(|it| Some((it.booked, *it.bytes.iter().min()?))).collect();
+        Some(Growth { shared_kib: slope(&smallest)? / 1024.0, by_node_mib })
+    }
 }
 
 /// Each node's median memory over the next minute. A single reading can fall on a snapshot or an optimisation.
@@ -78,7 +110,16 @@ fn slope(pairs: &[(u64, u64)]) -> Option<f64> {
 
 #[cfg(test)]
 mod tests {
-    use super::slope;
+    use super::*;
+
+    #[test]
+    fn growth_of_all_nodes_and_of_the_leader_alone_are_both_seen() {
+        let reading =
+            |n: u64| Reading { booked: 1024 * n, bytes: vec![(400 + 9 * n) << 20, (300 + n) << 20] };
+        let growth = Growth::of(&[0, 1, 2].map(reading)).unwrap();
+
+        assert_eq!((growth.shared_kib, growth.by_node_mib), (1.0, vec![18.0, 2.0]));
+    }
 
     #[test]
     fn a_peak_in_the_middle_does_not_hide_what_grows() {

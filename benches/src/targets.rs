@@ -131,10 +131,17 @@ pub(crate) const IN_VAIN: Target = Target {
     unit: "bookings",
 };
 pub(crate) const MEMORY: Target = Target {
-    label: "memory growth per booking and node",
+    label: "memory growth per booking of the smallest node",
     json_name: "memory that each booking leaves behind on a node",
     limit: Most(0.1),
     unit: "KiB",
+};
+/// A node can hold some 30 MiB more for minutes, and one such step adds up to 45 MiB to a fitted line.
+pub(crate) const NODE_GROWTH: Target = Target {
+    label: "largest memory growth of any node",
+    json_name: "largest memory growth of any node",
+    limit: Most(45.0),
+    unit: "MiB",
 };
 pub(crate) const CHANGES: Target = Target {
     label: "p99 latency from a machine state change to the leader",
