@@ -48,7 +48,7 @@ function LateWarning({ after, isCounter }: { after: Fulfilment; isCounter: boole
 
   const end = format.dateTime(plannedS);
   const title = t(`It would be ready only on ${end}, after the promise`, `预计 ${end} 才能完工，晚于承诺时间`);
-  const credit = t('A delay that you approve earns no late credit.', '同意变更造成的延期，不计延期赔付。');
+  const credit = t('A delay that you approve earns no late credit.', '同意变更造成的延期，不计延期赔偿。');
   return <Alert type="warning" showIcon title={title} description={isCounter ? credit : undefined} />;
 }
 

@@ -13,7 +13,7 @@ const BATCH_TIME: Duration = Duration::from_millis(50);
 
 static RESPONSE: LazyLock<Response<()>> = LazyLock::new(|| failure(Failure::Overloaded).into_http());
 
-/// Sends refusals in batches. Those of one connection then share a write, and a client that retries at once cannot spin.
+/// Sends the leader's refusals in batches, so that those of one connection share a write.
 #[derive(Default)]
 pub(super) struct Refusals {
     batch_end: Mutex<Option<Instant>>,

@@ -60,7 +60,7 @@ function chargeName(kind: ChargeKind, t: Translate): string | undefined {
     [ChargeKind.REMAKE]: t('Extra cost of a remake', '补做差价'),
     [ChargeKind.DETOUR]: t('Extra trip', '改厂转运费'),
     [ChargeKind.LOST_PIECES]: t('Lost or rejected pieces', '丢失或不合格工件'),
-    [ChargeKind.LATE_SHARE]: t('Share of the late credit', '分摊延期赔付'),
+    [ChargeKind.LATE_SHARE]: t('Share of the late credit', '分摊延期赔偿'),
     [ChargeKind.DAMAGES]: t('Damages', '损失赔偿'),
   }[kind];
 }

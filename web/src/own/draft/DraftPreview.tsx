@@ -107,7 +107,7 @@ function TakeBack({ drafting: { draft, phase, takeBack, planAgain } }: { draftin
         <div className="muted">
           {t(
             'This reduces lateness or lets a pin hold. Your company pays the extra cost of a more expensive stand-in, and the buyer’s credit if it is late.',
-            '这样可以减少延期或满足锁定。改由其他工厂加工的差价，以及给需求方的延期补偿，由本厂承担。',
+            '这样可以减少延期或满足锁定。改由其他工厂加工的差价，以及给需求方的延期赔偿，由本厂承担。',
           )}
         </div>
       </div>

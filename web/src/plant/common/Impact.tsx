@@ -41,7 +41,7 @@ function Cost({ cost: { lostPayFen, chargesFen, unplacedLots } }: { cost: Distur
       <b>
         {t(
           `Expected, without VAT: ${lost} of lost pay, and ${charges} for stand-ins and late credits.`,
-          `预计本厂少收加工费 ${lost}，另承担转厂差价和延期补偿 ${charges}（不含税）。`,
+          `预计本厂少收加工费 ${lost}，另承担转厂差价和延期赔偿 ${charges}（不含税）。`,
         )}
       </b>
       {unplacedLots > 0 &&
