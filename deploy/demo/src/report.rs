@@ -284,7 +284,7 @@ pub(crate) fn outage(cost: &Outage) -> String {
 /// The plan's figures in a few words.
 pub(crate) fn plan_in_brief(summary: &PlanSummary) -> String {
     let gap = match &summary.last_optimisation {
-        Some(last) => format!(", gap {}", share(last.cost_fen - last.bound_fen, last.cost_fen)),
+        Some(last) => format!(", last round's gap {}", share(last.cost_fen - last.bound_fen, last.cost_fen)),
         None => String::new(),
     };
     format!(
