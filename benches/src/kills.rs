@@ -26,6 +26,7 @@ pub(crate) async fn run(stage: &mut Stage, kills: u32, results: &mut Results) ->
     let (stop, stopped) = watch::channel(false);
     let mut clients = book(stage, &acknowledged, &stopped)?;
     let mut pause = Duration::ZERO;
+    let mut slowest_restart = Duration::ZERO;
     tokio::time::sleep(CALM).await;
     for kill in 1..=kills {
         let cluster = stage.cluster()?;
@@ -49,13 +50,18 @@ pub(crate) async fn run(stage: &mut Stage, kills: u32, results: &mut Results) ->
         );
         results.failovers.push(gap.as_secs_f64());
         acknowledged.lock().unwrap_or_else(PoisonError::into_inner).retain(|at| *at > killed);
+
+        let restarted = Instant::now();
         stage.cluster()?.start_node(leader)?;
         stage.cluster()?.wait_until_level(PATIENCE).await?;
+        slowest_restart = slowest_restart.max(restarted.elapsed());
+
         tokio::time::sleep(CALM).await;
         pause = pause.max(longest_pause(&acknowledged));
     }
     let pause = pause.as_secs_f64();
     results.note(format!("at most {pause:.2} s without a booking while the dead came back"));
+    results.note(format!("a killed node restarted and caught up within {slowest_restart:.1?}"));
     results.check(&targets::FAILOVER, p99(results.failovers.clone()));
     let _ = stop.send(true);
     while let Some(ended) = clients.join_next().await {

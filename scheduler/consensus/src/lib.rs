@@ -32,6 +32,7 @@ mod membership;
 mod network;
 mod options;
 mod read_index;
+mod replay_time;
 mod resolver;
 mod revocable_stream;
 mod runtime;

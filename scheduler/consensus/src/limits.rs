@@ -29,8 +29,7 @@ pub const SNAPSHOT_CHUNK_BYTES: usize = 512 * 1024;
 pub const SNAPSHOT_BYTES_PER_SECOND_MIN: u64 = 1_000_000;
 /// The largest state that a node takes from a peer, by default.
 pub const SNAPSHOT_BYTES_MAX: u64 = 1024 * 1024 * 1024;
-/// Default entries between snapshots. With a year's bookings, replaying this many at start-up takes a few seconds, and
-/// building a snapshot takes about one.
+/// Default entries between snapshots. A snapshot is taken sooner if applying them has taken five seconds.
 pub const SNAPSHOT_EVERY_ENTRIES: u64 = 50_000;
 /// Archive segments that may wait for the disk before applying entries waits too.
 pub const SEGMENTS_WAITING_MAX: usize = 16;

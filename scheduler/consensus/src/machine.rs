@@ -8,6 +8,7 @@ use super::archive::Archive;
 use super::error::{ApplyError, StopReason, invalid};
 use super::hash_check::Observer;
 use super::limits;
+use super::replay_time::ReplayTime;
 use super::snapshot::{self, Body, SnapshotSource, Snapshots};
 use super::stop::Stop;
 use super::subscription::Change;
@@ -20,8 +21,8 @@ use openraft::type_config::alias::SnapshotOf;
 use openraft::{EntryPayload, Snapshot};
 use std::io;
 use std::sync::Arc;
-use std::time::Instant;
 use tokio::sync::{broadcast, watch};
+use tokio::time::Instant;
 
 /// The channels on which applied entries are published.
 pub(super) struct Outputs<S: StateMachine> {
@@ -41,6 +42,7 @@ pub(super) struct Machine<S: StateMachine> {
     membership: StoredMembership,
     outputs: Outputs<S>,
     snapshots: Snapshots,
+    replay_time: ReplayTime,
     metrics: Metrics,
     /// Whether indexes must be consecutive from 0. False only in openraft's test suite.
     in_sequence: bool,
@@ -53,14 +55,14 @@ struct Metrics {
 }
 
 impl<S: StateMachine> Machine<S> {
-    pub(super) fn new(outputs: Outputs<S>, snapshots: Snapshots) -> Self {
+    pub(super) fn new(outputs: Outputs<S>, snapshots: Snapshots, replay_time: ReplayTime) -> Self {
         let metrics = Metrics {
             applied_index: metrics::gauge!("millpool_consensus_applied_index"),
             applied_total: metrics::counter!("millpool_consensus_applied_total"),
             apply_seconds: metrics::histogram!("millpool_consensus_apply_seconds"),
         };
         let membership = StoredMembership::default();
-        Self { applied: None, membership, outputs, snapshots, metrics, in_sequence: true }
+        Self { applied: None, membership, outputs, snapshots, replay_time, metrics, in_sequence: true }
     }
 
     /// Takes any revision at any time, for openraft's suite, whose logs have holes.
@@ -95,8 +97,12 @@ impl<S: StateMachine> Machine<S> {
         for (responder, reply) in replies {
             responder.send(reply);
         }
+
+        // This is tokio's clock, so that a simulation's snapshots do not depend on the host's speed.
+        let elapsed = started.elapsed();
+        self.replay_time.add(elapsed);
         self.metrics.applied_total.increment(count);
-        self.metrics.apply_seconds.record(started.elapsed().as_secs_f64());
+        self.metrics.apply_seconds.record(elapsed.as_secs_f64());
         outcome
     }
 
@@ -190,6 +196,7 @@ impl<S: StateMachine> RaftStateMachine<Types> for Machine<S> {
     }
 
     async fn get_snapshot_builder(&mut self) -> Builder<S> {
+        self.replay_time.reset();
         let view = self.outputs.shared.state();
         Builder { view, meta: self.meta(), snapshots: self.snapshots.clone() }
     }
@@ -210,6 +217,7 @@ impl<S: StateMachine> RaftStateMachine<Types> for Machine<S> {
         if let Some(at) = meta.last_log_id {
             self.outputs.shared.replace(at, state);
         }
+        self.replay_time.reset();
         self.applied = meta.last_log_id;
         self.membership = meta.last_membership.clone();
         self.publish();

@@ -30,7 +30,7 @@ pub struct Options {
     /// How long a follower may take to receive and install a snapshot, however small. A large one has
     /// [more](limits::SNAPSHOT_BYTES_PER_SECOND_MIN).
     pub snapshot_timeout: Duration,
-    /// Entries after which a new snapshot is written.
+    /// Entries after which a new snapshot is written, at the latest.
     pub snapshot_every_entries: u64,
     /// Entries kept before the snapshot, for followers that are a little behind.
     pub log_keep_entries: u64,

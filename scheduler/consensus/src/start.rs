@@ -8,6 +8,7 @@ use super::hash_check::{HashChecker, Hashes, Observer};
 use super::log::LogStore;
 use super::machine::{Machine, Outputs};
 use super::network::{Peers, Transport};
+use super::replay_time::ReplayTime;
 use super::service::Forward;
 use super::snapshot::{Body, Snapshots};
 use super::stop::Stop;
@@ -46,7 +47,8 @@ pub async fn start<S: StateMachine>(
     // Read the snapshot before openraft does, so that corruption gets a specific error.
     let newest = snapshots.newest().await?;
     check_snapshot_covers_log(newest.as_ref(), log.purged(), &snapshots)?;
-    let machine = Machine::new(outputs, snapshots.clone());
+    let (replay_time, snapshot_requests) = ReplayTime::new(options.snapshot_every_entries);
+    let machine = Machine::new(outputs, snapshots.clone(), replay_time);
     let peers = Peers::new(&options.cluster_id, options.node_id, transport, limits::APPEND_STALL);
     let config = Arc::new(config(&options)?);
     let raft = Raft::new(options.node_id, config, peers.clone(), log, machine);
@@ -86,6 +88,7 @@ pub async fn start<S: StateMachine>(
     tokio::spawn(handle.clone().serve_readers(waiting));
     tokio::spawn(handle.clone().complete_changes());
     tokio::spawn(hash_checker.run(samples));
+    tokio::spawn(snapshot_requests.serve(raft.clone()));
     tokio::spawn(watch_server_state(raft.clone(), peers, leader, stop.clone()));
     tokio::spawn(async move {
         // Whatever the reason, a node that has stopped serves nothing more.

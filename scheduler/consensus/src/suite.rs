@@ -5,6 +5,7 @@ use super::disk::{Offload, Storage};
 use super::hash_check::Observer;
 use super::log::LogStore;
 use super::machine::{Machine, Outputs};
+use super::replay_time::ReplayTime;
 use super::snapshot::Snapshots;
 use super::stop::Stop;
 use super::types::{Entry, LogId, Types};
@@ -53,8 +54,9 @@ fn machine(storage: &Storage) -> Machine<Counter> {
     let shared = Shared::new(Counter(0));
     let outputs = Outputs { shared, revision, changes, term, observer, stop: Stop::new() };
     let snapshots = Snapshots::new(storage.snapshots.clone(), storage.offload, "suite", Stop::new());
+    let (replay_time, _) = ReplayTime::new(u64::MAX);
     // The suite starts its logs at any index; a real log starts at 0.
-    Machine::new(outputs, snapshots).allowing_gaps()
+    Machine::new(outputs, snapshots, replay_time).allowing_gaps()
 }
 
 fn open(storage: &Storage) -> (LogStore, Machine<Counter>) {

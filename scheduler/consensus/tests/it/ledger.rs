@@ -4,6 +4,7 @@ use bytes::Bytes;
 use millpool_scheduler_consensus::{Applied, ApplyError, DecodeError, Revision, StateMachine};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 /// Every number applied, with the revision that it got.
 #[derive(Debug, Clone, Default)]
@@ -23,6 +24,10 @@ pub fn number(n: u64) -> Bytes {
 /// A number with which the state's encoding is large.
 pub const HEAVY: u64 = u64::MAX;
 pub const HEAVY_BYTES: usize = 8 * 1024 * 1024;
+
+/// A number that takes long to apply.
+pub const SLOW: u64 = u64::MAX - 1;
+const SLOW_APPLY: Duration = Duration::from_millis(50);
 
 /// An entry that this version cannot understand.
 pub const UNDECODABLE: Bytes = Bytes::from_static(b"strange");
@@ -50,6 +55,9 @@ impl StateMachine for Ledger {
         assert!(!self.panics.load(Ordering::Relaxed), "it was told to stumble");
         let bytes = entry.get(..8).and_then(|bytes| bytes.try_into().ok());
         let n = bytes.map(u64::from_le_bytes).ok_or_else(|| ApplyError("not a number".into()))?;
+        if n == SLOW {
+            std::thread::sleep(SLOW_APPLY);
+        }
         let before = self.lines.len();
         Arc::make_mut(&mut self.lines).push((revision, n));
         Ok(Applied { reply: (n, before), event: Some(n) })

@@ -4,7 +4,7 @@ use crate::cluster::{
     Cluster, Disk, HANG_TIMEOUT, Node, addresses, eventually, free_address, options, plain, small_snapshots,
     throttled_proxy,
 };
-use crate::ledger::{HEAVY, HEAVY_BYTES};
+use crate::ledger::{HEAVY, HEAVY_BYTES, SLOW};
 use bytes::Bytes;
 use millpool_scheduler_consensus::disk::SnapshotDisk;
 use millpool_scheduler_consensus::disk::memory::MemoryDisk;
@@ -57,6 +57,20 @@ async fn a_lagging_follower_gets_a_snapshot() {
     }
     assert!(replaced >= 1 || before.revision > 300, "no snapshot was needed: {}", cluster.describe());
     assert!(seen.windows(2).all(|pair| pair[1] == pair[0] + 1), "{seen:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn slow_entries_bring_the_snapshot_forward() {
+    let cluster = Cluster::new(1, plain).await;
+    let node = cluster.handle(cluster.leader().await);
+    let quick = cluster.propose_all(0..20).await;
+    assert_eq!(node.status().snapshot_index, 0);
+
+    for _ in 0..100 {
+        cluster.propose_all([SLOW]).await;
+    }
+
+    eventually("a snapshot is written", || node.status().snapshot_index > quick).await;
 }
 
 /// Fetching a snapshot blocks applying, and openraft fetches one every second for a node that is down.
