@@ -5,8 +5,8 @@
 //! requests, so only a caller that floods it is refused. (Longest queue drop: Suter, Lakshman, Stiliadis and Choudhury, "Design
 //! considerations for supporting TCP with per-flow queueing", 1998.)
 //!
-//! When a request times out, its queue shrinks to the number that were served while it waited. The excess is then refused at once,
-//! which costs less. The queue grows slowly as it serves requests, and has its full size again after an idle second.
+//! While new work has to wait, its queue holds only as much as the measured rate can serve in time. Refusing the excess at once
+//! costs less than a timeout. An empty queue has its full size again.
 //!
 //! A search for a long route takes hundreds of times as long as other entries, so round robin alone would starve them. After a
 //! search, new work therefore yields to the other queues for as long as the search took. Within new work, the caller with the
@@ -24,10 +24,12 @@ use tokio::time::Instant;
 
 /// Most requests in each queue; more fail with `Overloaded`.
 pub const QUEUE_MAX: usize = 1024;
-/// A queue shrinks no further, because a timeout can also come from a single slow request.
+/// A queue shrinks no further, because a long wait can also come from a single slow request.
 const QUEUE_MIN: usize = 128;
-/// A queue grows by one for this many served requests.
-const SERVED_PER_GROWTH: usize = 8;
+/// The shortest wait from which a queue's rate is measured.
+const MEASURED_WAIT_MIN: Duration = Duration::from_millis(100);
+/// The expected wait in a full queue. It is below `WAIT_MAX`, because the rate varies.
+const FULL_WAIT: Duration = Duration::from_millis(750);
 /// Longest wait before a request fails with `Overloaded`. A retry serves the caller better than a response after its timeout.
 const WAIT_MAX: Duration = Duration::from_secs(1);
 /// Longest backoff. It is well below `WAIT_MAX`, because a search's measured time can include a repair that followed it.
@@ -103,20 +105,11 @@ struct Queue {
     capacity: usize,
     /// The number of requests that have left it in time.
     served: usize,
-    /// When a request last left it.
-    last_turn: Option<Instant>,
 }
 
 impl Default for Queue {
     fn default() -> Queue {
-        Queue {
-            of: BTreeMap::new(),
-            turns: VecDeque::new(),
-            len: 0,
-            capacity: QUEUE_MAX,
-            served: 0,
-            last_turn: None,
-        }
+        Queue { of: BTreeMap::new(), turns: VecDeque::new(), len: 0, capacity: QUEUE_MAX, served: 0 }
     }
 }
 
@@ -135,7 +128,7 @@ impl Queue {
     /// Queues a request. If the queue is full, returns the dropped one: this request, or the newest of the caller with the
     /// most.
     fn push(&mut self, requester: Requester, task: Task) -> Option<Task> {
-        if self.len == 0 && self.last_turn.is_some_and(|at| at.elapsed() >= WAIT_MAX) {
+        if self.len == 0 {
             self.capacity = QUEUE_MAX;
         }
 
@@ -154,9 +147,9 @@ impl Queue {
         dropped
     }
 
-    /// The oldest request of the next caller. A caller that is `backing_off` keeps its position and lets one other pass.
-    fn pop(&mut self, backing_off: Option<&Requester>) -> Option<Turn> {
-        let lets_pass = self.turns.len() > 1 && self.turns.front() == backing_off;
+    /// The oldest request of the next caller. In new work, a caller that is `backing_off` keeps its position and lets one other pass.
+    fn pop(&mut self, kind: Kind, backing_off: Option<&Requester>) -> Option<Turn> {
+        let lets_pass = kind == Kind::NewWork && self.turns.len() > 1 && self.turns.front() == backing_off;
         let requester = self.turns.remove(usize::from(lets_pass))?;
         let waiting = self.of.get_mut(&requester)?;
         let oldest = waiting.pop_front()?;
@@ -165,13 +158,16 @@ impl Queue {
             false => self.turns.push_back(requester.clone()),
         }
         self.len -= 1;
-        self.last_turn = Some(Instant::now());
 
-        let is_overdue = oldest.since.elapsed() > WAIT_MAX;
+        let waited = oldest.since.elapsed();
+        let is_overdue = waited > WAIT_MAX;
         self.served += usize::from(!is_overdue);
-        let grown = self.capacity + usize::from(self.served.is_multiple_of(SERVED_PER_GROWTH));
-        let capacity = if is_overdue { self.served - oldest.served_before } else { grown };
-        self.capacity = capacity.clamp(QUEUE_MIN, QUEUE_MAX);
+
+        if kind == Kind::NewWork && waited >= MEASURED_WAIT_MIN {
+            let served_meanwhile = (self.served - oldest.served_before) as f64;
+            let capacity = served_meanwhile * FULL_WAIT.div_duration_f64(waited);
+            self.capacity = (capacity as usize).clamp(QUEUE_MIN, QUEUE_MAX);
+        }
 
         Some(Turn { requester, task: oldest.task, is_overdue })
     }
@@ -292,9 +288,9 @@ impl Receiver {
         in_turn.rotate_left(self.served_last as usize + 1);
         in_turn.sort_by_key(|kind| *kind == Kind::NewWork && backing_off.is_some());
         let mut queues = self.queues.lock();
-        let (kind, turn) = in_turn.into_iter().find_map(|kind| {
-            Some((kind, queues[kind as usize].pop(backing_off.filter(|_| kind == Kind::NewWork))?))
-        })?;
+        let (kind, turn) = in_turn
+            .into_iter()
+            .find_map(|kind| Some((kind, queues[kind as usize].pop(kind, backing_off)?)))?;
         self.served_last = kind;
         self.search = (kind == Kind::NewWork).then(|| (turn.requester.clone(), now));
         Some(turn)

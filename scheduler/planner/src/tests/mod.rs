@@ -710,22 +710,22 @@ async fn bookings_do_not_starve_other_requests() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn after_a_timeout_a_queue_holds_only_what_it_serves_in_a_second() {
-    let (planner, mut tasks) = crowded();
-    for _ in 0..200 {
+async fn a_slow_queue_holds_only_what_it_can_serve_in_time() {
+    let (planner, mut tasks) = Handle::new(Clock::wall(), Offload::Inline);
+
+    // 400 a second, so it has room for 300.
+    waiting(&planner, "bo", 150);
+    tokio::time::advance(Duration::from_millis(250)).await;
+    for _ in 0..100 {
         tasks.next().await;
     }
-    tokio::time::advance(Duration::from_millis(1001)).await;
-    assert!(tokio::time::timeout(Duration::from_millis(1), tasks.next()).await.is_err());
-
-    waiting(&planner, "bo", 200);
+    waiting(&planner, "bo", 250);
     assert!(is_turned_away(&planner, "bo"));
     waiting(&planner, "cy", 1);
 
-    for _ in 0..200 {
+    for _ in 0..300 {
         tasks.next().await;
     }
-    tokio::time::advance(Duration::from_secs(1)).await;
     waiting(&planner, "bo", QUEUE_MAX);
 }
 
