@@ -3,10 +3,10 @@
 //! A restart applies every entry since the last snapshot. Their number alone does not bound that time, because a report at
 //! a large plant costs a hundred times as much as a plain booking.
 
-use super::machine::Machine;
+use super::limits;
 use super::types::Types;
-use super::{StateMachine, limits};
 use openraft::Raft;
+use openraft::storage::RaftStateMachine;
 use std::time::Duration;
 use tokio::sync::mpsc;
 
@@ -47,7 +47,7 @@ pub(super) struct SnapshotRequests(mpsc::Receiver<()>);
 
 impl SnapshotRequests {
     /// Passes the requests to openraft until the node stops.
-    pub(super) async fn serve<S: StateMachine>(mut self, raft: Raft<Types, Machine<S>>) {
+    pub(super) async fn serve(mut self, raft: Raft<Types, impl RaftStateMachine<Types>>) {
         while self.0.recv().await.is_some() {
             if raft.trigger().snapshot().await.is_err() {
                 break;
