@@ -137,10 +137,12 @@ impl Handle {
 
     async fn repair_own_work(&self, member: MemberId) -> Result<(), Failure> {
         let state = self.state(None, 0).await?;
-        match self.beside(move || Ok(super::repair(&state, &member, SHORT))).await? {
-            Some(edit) => self.commit_own_edit(operator(), None, edit).await.map(drop),
-            None => Ok(()),
-        }
+        let found = self.beside(move || Ok(super::repair(&state, &member, SHORT))).await?;
+        let Some(edit) = found else { return Ok(()) };
+
+        let latest = self.state(None, 0).await?;
+        let edit = self.beside(move || super::confirm_repair(&latest, edit, SHORT)).await?;
+        self.commit_own_edit(operator(), None, edit).await.map(drop)
     }
 }
 

@@ -84,9 +84,21 @@ pub fn repair(state: &State, member: &MemberId, effort: Effort) -> Option<Edit> 
         improve(&search, present.clone(), false).0
     };
 
-    let is_worthwhile =
-        best.score.is_clearly_below(present.score) && !makes_late(&present.own(), &best.own());
-    is_worthwhile.then_some(best.edit)
+    is_worthwhile(&present, &best).then_some(best.edit)
+}
+
+/// Refuses a repair that no longer helps, because hours or other work changed during its search.
+fn confirm_repair(state: &State, edit: Edit, effort: Effort) -> Result<Edit, Refusal> {
+    let state = View::of(state);
+    let search = Search { state, effort, control: &Control::default() };
+    let present = search.judge(state.own_edit(&edit.member, OwnChange::default())?)?;
+    let repaired = search.judge(edit)?;
+
+    is_worthwhile(&present, &repaired).then_some(repaired.edit).ok_or_else(Edit::outdated)
+}
+
+fn is_worthwhile(present: &Candidate, repaired: &Candidate) -> bool {
+    repaired.score.is_clearly_below(present.score) && !makes_late(&present.own(), &repaired.own())
 }
 
 fn draft(search: &Search<'_>, request: &OwnRequest) -> Result<Draft, Refusal> {

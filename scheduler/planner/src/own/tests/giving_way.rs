@@ -94,6 +94,23 @@ fn a_breakdown_delays_own_work_until_it_is_repaired() {
 }
 
 #[test]
+fn a_repair_is_dropped_if_it_no_longer_helps() {
+    let mut alliance = shop(true);
+    add(&mut alliance, [job("A", 4, &[("mill", 2)])]);
+    let first = view(&alliance, "A").route[0].machine.unwrap() as usize;
+    alliance.happens(["m1", "m2"][first], down(hour(10)));
+    let edit = repair(&alliance.state, &ya(), EFFORT).unwrap();
+    assert!(crate::own::confirm_repair(&alliance.state, edit.clone(), EFFORT).is_ok());
+
+    alliance.happens(["m1", "m2"][1 - first], down(hour(20)));
+    assert!(crate::own::confirm_repair(&alliance.state, edit.clone(), EFFORT).is_err());
+
+    // The state machine would accept it, and the order would be ten hours later.
+    alliance.ok(operator(), Command::of_own_edit(edit));
+    assert_eq!(minutes(&alliance, "A", 0), (1200, 1320));
+}
+
+#[test]
 fn orders_wait_for_bought_parts_until_the_booking_is_cancelled() {
     let mut alliance = shop(true);
     add(
