@@ -139,9 +139,14 @@ fn as_plant(demo: &Demo) {
     demo.login("member:maple");
     demo.examples("block");
     demo.exits(0, "millpool block --plant maple mon..wed --undo");
-    for command in ["machines put", "offers create", "prices set", "calendar set", "own add", "own when"] {
+    for command in ["machines put", "offers create", "prices set", "calendar set"] {
         demo.examples(command);
     }
+
+    // Under the new hours, the next search may trade one late order for another, which needs consent.
+    demo.exits(0, "millpool own replan --seconds 3 --accept-late");
+    demo.examples("own add");
+    demo.examples("own when");
 
     demo.shows(0, "millpool own sync orders.toml", "added");
     for command in ["machines list", "offers list --machine '立式加工中心 1 号'"] {
