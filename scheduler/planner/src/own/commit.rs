@@ -141,7 +141,7 @@ impl Handle {
         let Some(edit) = found else { return Ok(()) };
 
         let latest = self.state(None, 0).await?;
-        let edit = self.beside(move || super::confirm_repair(&latest, edit, SHORT)).await?;
+        let edit = self.beside(move || super::confirm_repair(View::of(&latest), edit, SHORT)).await?;
         self.commit_own_edit(operator(), None, edit).await.map(drop)
     }
 }

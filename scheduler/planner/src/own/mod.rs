@@ -88,8 +88,7 @@ pub fn repair(state: &State, member: &MemberId, effort: Effort) -> Option<Edit> 
 }
 
 /// Refuses a repair that no longer helps, because hours or other work changed during its search.
-fn confirm_repair(state: &State, edit: Edit, effort: Effort) -> Result<Edit, Refusal> {
-    let state = View::of(state);
+fn confirm_repair(state: View<'_>, edit: Edit, effort: Effort) -> Result<Edit, Refusal> {
     let search = Search { state, effort, control: &Control::default() };
     let present = search.judge(state.own_edit(&edit.member, OwnChange::default())?)?;
     let repaired = search.judge(edit)?;
