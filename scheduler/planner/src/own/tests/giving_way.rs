@@ -100,12 +100,10 @@ fn a_repair_is_dropped_if_it_no_longer_helps() {
     let first = view(&alliance, "A").route[0].machine.unwrap() as usize;
     alliance.happens(["m1", "m2"][first], down(hour(10)));
     let edit = repair(&alliance.state, &ya(), EFFORT).unwrap();
-    assert!(crate::own::confirm_repair(crate::view::View::of(&alliance.state), edit.clone(), EFFORT).is_ok());
+    assert!(confirm_repair(View::of(&alliance.state), edit.clone(), EFFORT).is_ok());
 
     alliance.happens(["m1", "m2"][1 - first], down(hour(20)));
-    assert!(
-        crate::own::confirm_repair(crate::view::View::of(&alliance.state), edit.clone(), EFFORT).is_err()
-    );
+    assert!(confirm_repair(View::of(&alliance.state), edit.clone(), EFFORT).is_err());
 
     // The state machine would accept it, and the order would be ten hours later.
     alliance.ok(operator(), Command::of_own_edit(edit));
