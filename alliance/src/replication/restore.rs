@@ -40,7 +40,7 @@ impl State {
         if !had_ledger {
             self.begin_ledger();
         }
-        self.repair_own_overlaps();
+        self.repair_own_plans();
         self.keep();
         self
     }

@@ -28,7 +28,7 @@ impl State {
             self.suspend_revoked();
         }
         if from < Format::V19 && to >= Format::V19 {
-            self.repair_own_overlaps();
+            self.repair_own_plans();
         }
         Ok(Reply::Done)
     }

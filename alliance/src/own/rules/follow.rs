@@ -139,13 +139,20 @@ impl State {
         saved
     }
 
-    /// Format 18 could run an assumed step beside a reported one. The reported step keeps the machine, and the other waits.
-    pub(crate) fn repair_own_overlaps(&mut self) {
-        let faulty = self.own.plans.values().filter(|plan| plan.has_overlap());
-        let members: Vec<MemberId> = faulty.map(|plan| plan.member.clone()).collect();
+    /// Corrects what format 18 could leave: an assumed step that runs beside a reported one, and an order that the leader's
+    /// replan made late without an alert.
+    pub(crate) fn repair_own_plans(&mut self) {
+        let members: Vec<MemberId> = self.own.plans.values().map(|plan| plan.member.clone()).collect();
 
         for member in &members {
-            self.follow_events(member, Impact::Everything);
+            let Some((book, mut plan)) = self.own_rows(member) else { continue };
+
+            if plan.has_overlap() {
+                self.follow_events(member, Impact::Everything);
+            } else if self.has_untold_lateness(&book, &plan.outlooks) {
+                self.tell_member(&book, &mut plan, 0);
+                self.own.put_plan(Arc::new(plan));
+            }
         }
     }
 

@@ -2,8 +2,10 @@
 
 use crate::history::OwnChange;
 use millpool_alliance::own::{Stage, Task};
+use millpool_alliance::sample::operator;
 use millpool_alliance::{
-    BookingId, Command, DisturbanceKind, MachineId, MemberId, Move, PlanKind, State, Window,
+    BookingId, Command, DisturbanceKind, Entry, Format, MachineId, MemberId, Move, PlanKind, State, Status,
+    Window,
 };
 use std::collections::BTreeMap;
 
@@ -102,6 +104,30 @@ impl Plan {
         plan
     }
 
+    /// A hold can expire in any entry, and its overtime goes with it. The clock causes the delays that follow, not the command.
+    fn expire_overtime(&mut self, before: &State, after: &State) {
+        let holds = before.open_bookings().filter(|lot| lot.status == Status::Held);
+        let mut expired = holds.filter(|lot| lot.hold_expires_at <= after.now());
+        if expired.all(|lot| before.overtime_of(lot.id).is_empty()) {
+            return;
+        }
+
+        let tick = Entry { at: after.now(), caller: operator(), request: None, command: Command::Tick };
+        let mut ticked = before.clone();
+        ticked.apply(after.revision(), &tick);
+
+        for (id, delayed) in Plan::of(&ticked).lots {
+            self.lots.entry(id).and_modify(|lot| lot.end = lot.end.max(delayed.end));
+        }
+    }
+
+    /// The frozen rules of format 18 send no alert after the leader's replan. The entry that raises the format must send it.
+    fn skip_earlier_lateness(&mut self, before: &Plan) {
+        for (key, order) in &mut self.orders {
+            order.is_known_late |= before.orders.get(key).is_some_and(|old| old.end == order.end);
+        }
+    }
+
     fn is_lent(&self, (machine, place): &(MachineId, Window)) -> bool {
         let covers = |at: i64| {
             self.lent.iter().any(|(id, lent)| (lent.start..lent.end).contains(&at) && id == machine)
@@ -128,7 +154,15 @@ impl Counts {
             _ => Cause::Fact,
         };
         let has_waits = command.own_edit().is_some_and(|edit| !edit.waits.is_empty());
-        self.judge(&Plan::of(before), cause, &Plan { has_waits, ..Plan::of(after) })
+
+        let mut old = Plan::of(before);
+        let mut new = Plan { has_waits, ..Plan::of(after) };
+        old.expire_overtime(before, after);
+        if after.format() < Format::V19 {
+            new.skip_earlier_lateness(&old);
+        }
+
+        self.judge(&old, cause, &new)
     }
 
     fn judge(&mut self, before: &Plan, cause: Cause<'_>, after: &Plan) -> Vec<String> {

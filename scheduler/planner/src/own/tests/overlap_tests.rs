@@ -24,7 +24,7 @@ fn start_of(alliance: &Alliance, reference: &str) -> Command {
     Command::ReportManually { machine: machine_id("m1"), what }
 }
 
-fn in_format_18(mut alliance: Alliance) -> Alliance {
+pub(super) fn in_format_18(mut alliance: Alliance) -> Alliance {
     let mut image = alliance.state.image();
     image.format = Format::V18;
     alliance.state = State::from_image(image);

@@ -1,6 +1,8 @@
 //! Reported, assumed and imported progress.
 
+use super::overlap_tests::in_format_18;
 use super::*;
+use millpool_alliance::Format;
 
 fn export(done: [u32; 2], is_running: bool) -> OwnChange {
     let mut order = job("A", 99, &[("锯床", 2), ("m1", 6)]);
@@ -176,6 +178,22 @@ fn a_member_is_told_of_an_order_that_is_late_after_the_leaders_replan() {
     alliance.now = hour(4);
     alliance.ok(operator(), Command::of_own_edit(replan));
 
+    assert_eq!(minutes(&alliance, "A", 0), (240, 360));
+    assert!(view(&alliance, "A").outlook.is_known_late);
+}
+
+#[test]
+fn the_upgrade_tells_a_member_of_an_order_that_a_replan_made_late() {
+    let mut alliance = shop(true);
+    add(&mut alliance, [job("A", 5, &[("m1", 2)])]);
+    let mut alliance = in_format_18(alliance);
+    let replan = alliance.state.own_edit(&ya(), OwnChange::default()).unwrap();
+
+    alliance.now = hour(4);
+    alliance.ok(operator(), Command::of_own_edit(replan));
+    assert!(!view(&alliance, "A").outlook.is_known_late);
+
+    alliance.ok(operator(), Command::RaiseFormat { to: Format::V19 });
     assert_eq!(minutes(&alliance, "A", 0), (240, 360));
     assert!(view(&alliance, "A").outlook.is_known_late);
 }
