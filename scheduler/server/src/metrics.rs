@@ -30,7 +30,7 @@ pub const METRICS: &[Meter] = &[
         "millpool_planner_overdue_total",
         Counter,
         Unit::Count,
-        "Requests refused because they waited too long in the planner's queues",
+        "Requests refused because they waited, or would wait, too long in the planner's queues",
     ),
     (
         "millpool_planner_panics_total",

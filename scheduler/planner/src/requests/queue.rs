@@ -183,6 +183,12 @@ impl Queues {
     }
 }
 
+/// Fails a request that has waited too long, or would. The overload alert watches the counter.
+fn refuse(task: Task) {
+    metrics::counter!("millpool_planner_overdue_total").increment(1);
+    task.fail(Failure::Overloaded);
+}
+
 /// Creates the queues.
 pub(crate) fn open() -> (Sender, Receiver) {
     let (queues, (waker, wakeups)) = (Queues::default(), mpsc::channel(1));
@@ -214,7 +220,7 @@ impl Sender {
         // A full channel means that a wake-up is already pending.
         let _ = self.waker.try_send(());
         if let Some(dropped) = dropped {
-            dropped.fail(Failure::Overloaded);
+            refuse(dropped);
         }
     }
 
@@ -264,8 +270,7 @@ impl Receiver {
                 Some(turn) if !turn.is_overdue => return Some(turn.task),
                 Some(overdue) => {
                     self.search = None;
-                    metrics::counter!("millpool_planner_overdue_total").increment(1);
-                    overdue.task.fail(Failure::Overloaded);
+                    refuse(overdue.task);
                 }
                 None => self.wakeups.recv().await?,
             }

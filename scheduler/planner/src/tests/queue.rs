@@ -3,6 +3,8 @@
 use super::*;
 use crate::requests::queue::{QUEUE_MAX, Receiver};
 use futures::future::BoxFuture;
+use metrics::{Counter, Gauge, Histogram, Key, KeyName, Metadata, Recorder, SharedString, Unit};
+use std::sync::atomic::{AtomicU64, Ordering};
 
 /// A booking request that is sent when the future is first polled.
 fn booking<'a>(planner: &'a Handle, by: &str) -> BoxFuture<'a, Result<Arc<Outcome>, Failure>> {
@@ -165,4 +167,38 @@ async fn a_request_times_out_after_a_second() {
         tokio::time::timeout(Duration::from_secs(1), tasks.next()).await.is_ok()
     });
     assert!(matches!(late, Err(Failure::Overloaded)) && !served && tasks.len() == 0);
+}
+
+/// Records the counter that the overload alert watches.
+#[derive(Default)]
+struct Refused(Arc<AtomicU64>);
+
+impl Recorder for Refused {
+    fn describe_counter(&self, _: KeyName, _: Option<Unit>, _: SharedString) {}
+    fn describe_gauge(&self, _: KeyName, _: Option<Unit>, _: SharedString) {}
+    fn describe_histogram(&self, _: KeyName, _: Option<Unit>, _: SharedString) {}
+
+    fn register_counter(&self, key: &Key, _: &Metadata<'_>) -> Counter {
+        match key.name() {
+            "millpool_planner_overdue_total" => Counter::from_arc(self.0.clone()),
+            _ => Counter::noop(),
+        }
+    }
+
+    fn register_gauge(&self, _: &Key, _: &Metadata<'_>) -> Gauge {
+        Gauge::noop()
+    }
+
+    fn register_histogram(&self, _: &Key, _: &Metadata<'_>) -> Histogram {
+        Histogram::noop()
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_full_queue_counts_its_refusals_for_the_overload_alert() {
+    let (planner, _tasks) = crowded();
+    let refused = Refused::default();
+
+    assert!(metrics::with_local_recorder(&refused, || is_turned_away(&planner, "bo")));
+    assert_eq!(refused.0.load(Ordering::Relaxed), 1);
 }

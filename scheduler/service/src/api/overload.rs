@@ -21,6 +21,8 @@ pub(super) struct Refusals {
 
 impl Refusals {
     pub(super) async fn respond(&self) -> Response {
+        metrics::counter!("millpool_planner_overdue_total").increment(1);
+
         tokio::time::sleep_until(self.join_batch()).await;
         RESPONSE.clone().map(|()| Body::empty())
     }
