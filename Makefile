@@ -157,9 +157,9 @@ sim: bins-$(STRESS_PROFILE) ## Whole clusters under faults in simulated time: ma
 	$(say) "Simulation: $(SEEDS) seeds"
 	@$(STRESS_BIN)/millpool-sim --seeds $(SEEDS) --from $(FROM)
 
-# Seeds that found a fault: three ran two own steps on one machine, two left a member unaware of a late order, and one moved
-# a frozen step without need. In the last, a hold with overtime expires during a member's edit.
-KEPT_SEEDS := 990011 990035 990043 8910075 9100036 9070003 9100003
+# Seeds that found a fault: three ran two own steps on one machine, two left a member unaware of a late order, one moved a
+# frozen step without need, and one showed a purged booking with its remake's date. In the last, a hold with overtime expires during an edit.
+KEPT_SEEDS := 990011 990035 990043 8910075 9100036 9070003 9110015 9100003
 
 sim-short: bins-$(TEST_PROFILE)
 	$(say) "Simulation: seeds 1 to 4, and $(KEPT_SEEDS)"

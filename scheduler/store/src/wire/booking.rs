@@ -330,12 +330,7 @@ pub fn obstacle(o: &Obstacle) -> v1::Obstacle {
 
 /// A lot's disturbances. Under the fair rules, times that the buyer has approved are none.
 fn disturbances(state: &State, lot: &Booking) -> Vec<v1::Disturbance> {
-    // A watch may show a booking that has been purged since, and then only the policy says which rules it had.
-    let is_fair = match state.bookings().get(&lot.id.whole()) {
-        Some(_) => state.is_fair(lot.id),
-        None => state.policy_extension().fair_outcomes,
-    };
-
+    let is_fair = state.is_shown_as_fair(lot.id);
     let is_agreed =
         |it: &Disturbance| is_fair && DisturbanceCause::of(it) == Some(DisturbanceCause::NewTimes);
     let shown = |it: &Disturbance| v1::Disturbance {
