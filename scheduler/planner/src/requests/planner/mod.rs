@@ -35,6 +35,10 @@ const REFUSAL_RETRIES_MAX: u32 = 4;
 const BATCH_MAX: usize = 16;
 /// The longest that the first entry of a batch waits for more, while requests are queued or earlier entries are in flight.
 const BATCH_WAIT: Duration = Duration::from_millis(3);
+/// The same behind a backlog. A search can take longer than `BATCH_WAIT`, and its entry would then be sent alone.
+const BACKLOG_BATCH_WAIT: Duration = Duration::from_millis(75);
+/// A batch gets one entry for this many queued requests, so it adds little to the time that they wait anyway.
+const QUEUED_PER_ENTRY: usize = 8;
 /// How long the planner waits for entries in flight before it reads the applied state.
 const DRAIN_DEADLINE: Duration = Duration::from_secs(2);
 
@@ -67,6 +71,10 @@ struct Placed {
     since: Instant,
 }
 
+fn batch_wait(entries: usize, queued: usize) -> Duration {
+    if entries < queued / QUEUED_PER_ENTRY { BACKLOG_BATCH_WAIT } else { BATCH_WAIT }
+}
+
 impl Planner {
     pub(crate) fn new(consensus: consensus::Handle<Replica>, clock: Clock, handle: WeakHandle) -> Planner {
         Planner {
@@ -97,7 +105,7 @@ impl Planner {
         let consensus = self.consensus.clone();
         let mut stopped = std::pin::pin!(consensus.stop_reason());
         loop {
-            let due = self.batch.first().map(|first| first.since + BATCH_WAIT);
+            let due = self.batch.first().map(|first| first.since + batch_wait(self.batch.len(), tasks.len()));
             // The timer has priority: it fires rarely, and holds must expire and repairs continue under any load.
             let task = tokio::select! {
                 biased;
