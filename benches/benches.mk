@@ -92,8 +92,10 @@ bench-ledger: build ## Statements, month close and memory with a year's 200,000 
 MINUTES ?= 30
 
 bench-soak: soak
+
+# Without huge pages, because the kernel fills their freed parts again, which adds more resident memory than the limit allows.
 soak: build ## Sustained high load for MINUTES=30
-	@$(LOAD_TOOL) soak $(MINUTES) --everyday $(POOL) $(CHECK_END)
+	@MIMALLOC_ALLOW_THP=0 $(LOAD_TOOL) soak $(MINUTES) --everyday $(POOL) $(CHECK_END)
 
 bench-web: build web-setup ## Size of the buyer's first page, speed of the Gantt chart and, with DATA=DIR, of indications
 	@export MILLPOOL_BIN=$(RELEASE_BIN) MILLPOOL_DATA=$(abspath $(DATA)); $(NPM) run --silent bench
