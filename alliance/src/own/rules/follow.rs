@@ -145,13 +145,12 @@ impl State {
         let members: Vec<MemberId> = self.own.plans.values().map(|plan| plan.member.clone()).collect();
 
         for member in &members {
-            let Some((book, mut plan)) = self.own_rows(member) else { continue };
+            let Some((book, plan)) = self.own_rows(member) else { continue };
 
             if plan.has_overlap() {
                 self.follow_events(member, Impact::Everything);
             } else if self.has_untold_lateness(&book, &plan.outlooks) {
-                self.tell_member(&book, &mut plan, 0);
-                self.own.put_plan(Arc::new(plan));
+                self.follow_events(member, Impact::Times);
             }
         }
     }

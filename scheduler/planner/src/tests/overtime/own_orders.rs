@@ -5,13 +5,17 @@ use millpool_alliance::own::{OwnChange, OwnOrder, OwnStep};
 use millpool_alliance::registry::Role;
 use millpool_alliance::{Caller, PlantId};
 
+fn owner() -> Caller {
+    Caller { role: Role::Member, id: PrincipalId::trusted("yb") }
+}
+
 /// Enters or changes an order of nine hours on the lathe, from Monday at eight.
 fn enter(alliance: &mut Alliance, due: i64) {
     let order = OwnOrder::new("A", PlantId::trusted("yb-1"), 60, due, vec![OwnStep::on(&["l1"], 0, 540_000)]);
     let change =
         OwnChange { orders: vec![OwnOrder { release: EIGHT, ..order }.into()], ..Default::default() };
     let edit = alliance.state.own_edit(&MemberId::trusted("yb"), change).unwrap();
-    alliance.ok(Caller { role: Role::Member, id: PrincipalId::trusted("yb") }, Command::of_own_edit(edit));
+    alliance.ok(owner(), Command::of_own_edit(edit));
 }
 
 /// Its completion, and the overtime to staff.
@@ -61,4 +65,22 @@ fn a_buyers_overtime_makes_no_own_order_late() {
         alliance.refused(buyer("bo"), command.with_overtime(claims)).reason,
         Reason::PlacementConflict
     );
+}
+
+#[test]
+fn a_restore_chooses_the_overtime_that_a_report_left_to_the_next_tick() {
+    let mut alliance = shop();
+    with_service_level(&mut alliance);
+    alliance.ok(operator(), evenings("l1", &daily(16, 18), true));
+    enter(&mut alliance, time(1, 1));
+
+    let id = alliance.state.own_plan(&MemberId::trusted("yb")).unwrap().book.orders[0].id();
+    alliance.tick(time(0, 9));
+    alliance.ok(owner(), Command::ReportManually { machine: machine_id("l1"), what: started(&id, 0) });
+    assert_eq!(outlook(&alliance), (time(1, 2), vec![]));
+
+    alliance.state = alliance.state.restored("copy", time(0, 9), "a test");
+    let (completes_at, overtime) = outlook(&alliance);
+    assert!(completes_at <= time(1, 1));
+    assert_eq!(overtime[0].start, time(0, 16));
 }
