@@ -1,5 +1,6 @@
 //! The planner's loop. It applies each write to the live state, and submits it to the log.
 
+mod batching;
 mod format;
 mod repairs;
 
@@ -31,14 +32,6 @@ use tokio::time::Instant;
 const PLACEMENT_RETRIES_MAX: u32 = 4;
 /// Most retries of a write that was refused because of an entry in flight that then failed.
 const REFUSAL_RETRIES_MAX: u32 = 4;
-/// Most entries per batch under load. Sent singly, each would cost a message to every node and an fsync on every disk.
-const BATCH_MAX: usize = 16;
-/// The longest that the first entry of a batch waits for more, while requests are queued or earlier entries are in flight.
-const BATCH_WAIT: Duration = Duration::from_millis(3);
-/// The same behind a backlog. A search can take longer than `BATCH_WAIT`, and its entry would then be sent alone.
-const BACKLOG_BATCH_WAIT: Duration = Duration::from_millis(75);
-/// A batch gets one entry for this many queued requests, so it adds little to the time that they wait anyway.
-const QUEUED_PER_ENTRY: usize = 8;
 /// How long the planner waits for entries in flight before it reads the applied state.
 const DRAIN_DEADLINE: Duration = Duration::from_secs(2);
 
@@ -71,10 +64,6 @@ struct Placed {
     since: Instant,
 }
 
-fn batch_wait(entries: usize, queued: usize) -> Duration {
-    if entries < queued / QUEUED_PER_ENTRY { BACKLOG_BATCH_WAIT } else { BATCH_WAIT }
-}
-
 impl Planner {
     pub(crate) fn new(consensus: consensus::Handle<Replica>, clock: Clock, handle: WeakHandle) -> Planner {
         Planner {
@@ -105,7 +94,7 @@ impl Planner {
         let consensus = self.consensus.clone();
         let mut stopped = std::pin::pin!(consensus.stop_reason());
         loop {
-            let due = self.batch.first().map(|first| first.since + batch_wait(self.batch.len(), tasks.len()));
+            let due = self.batch_due(tasks.len());
             // The timer has priority: it fires rarely, and holds must expire and repairs continue under any load.
             let task = tokio::select! {
                 biased;
@@ -138,7 +127,7 @@ impl Planner {
             if housekept {
                 housekeeping.reset();
             }
-            if self.batch.len() >= BATCH_MAX {
+            if self.batch.len() >= batching::BATCH_MAX {
                 self.send().await;
             }
             metrics::gauge!("millpool_planner_queue").set(tasks.len() as f64);
