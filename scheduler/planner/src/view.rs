@@ -115,6 +115,7 @@ impl<'a> View<'a> {
         // Agreements between buyers and plants.
         fn fulfilment_rules() -> &'a Rules;
         fn traveller(lot: BookingId) -> Option<&'a Arc<Traveller>>;
+        fn remake_from(lot: &Booking, plant: &PlantId) -> Option<i64>;
         fn location(traveller: &Traveller, lot: &Booking) -> Stop;
         fn answering_plant(order: &Order) -> Option<&PlantId>;
         fn order_admits(order: &Order, plant: &PlantId) -> bool;

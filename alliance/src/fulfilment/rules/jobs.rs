@@ -97,7 +97,9 @@ impl State {
 
     fn follow_job(&self, t: &mut Traveller, j: usize, lot: &Booking) {
         let is_on_its_way = self.location(t, lot).plant.as_ref() == Some(&t.jobs[j].plant);
-        let is_owed = self.owes_remake(t, &t.jobs[j]);
+        // All plants are asked for a remake at once, so that the buyer can send its material early.
+        let is_urgent =
+            self.owes_remake(t, &t.jobs[j]) || lot.is_remake && self.follows_floor() && self.is_fair(lot.id);
         let (job, options) = (&mut t.jobs[j], lot.order.options.as_deref());
         job.pay_fen = self.job_pay_fen(job).unwrap_or(job.pay_fen);
         let needs_approval = options.is_some_and(|options| options.first_article)
@@ -107,7 +109,7 @@ impl State {
             job.offer_at = self.offer_time(lot, job).unwrap_or(0);
             let is_next = last_started(lot).is_some_and(|k| k + 1 >= job.first());
             let is_fixed = job.was_offered || options.is_some_and(|options| options.fix_plants);
-            if is_next || is_fixed || is_owed || is_on_its_way || (1..=self.now).contains(&job.offer_at) {
+            if is_next || is_fixed || is_urgent || is_on_its_way || (1..=self.now).contains(&job.offer_at) {
                 self.offer(t, j);
             }
         } else if job.stage == JobStage::Accepted && self.has_revised_fixed_work(lot.id, &job.plant) {

@@ -158,12 +158,41 @@ impl State {
         }
     }
 
+    /// Whether the buyer is asked for material when a lot's booking needs a remake.
+    fn sends_for_remake(&self, lot: &Booking) -> bool {
+        self.follows_floor() && self.is_fair(lot.id) && !self.chosen_supplies(lot).material
+    }
+
+    /// The release with which a new remake of `lot` starts when its material is due. None if the buyer sends none.
+    #[doc(hidden)]
+    pub fn remake_release(&self, lot: &Booking) -> Option<i64> {
+        let t = self.traveller(lot.id).filter(|_| self.sends_for_remake(lot))?;
+        let due = self.buyer_deadline(t, self.now, self.fulfilment_rules().answer_s);
+
+        Some(self.material_leaves(lot, due))
+    }
+
+    /// How early a booked remake may be planned at `plant`. None unless the buyer has yet to send its material.
+    #[doc(hidden)]
+    pub fn remake_from(&self, lot: &Booking, plant: &PlantId) -> Option<i64> {
+        if !lot.is_remake || !self.sends_for_remake(lot) {
+            return None;
+        }
+
+        // For another address, the buyer's time starts again.
+        let t = self.traveller(lot.id).filter(|t| t.last_sent(lot.id).is_none())?;
+        let leg = t
+            .route(lot.id)
+            .find(|leg| leg.from.is_buyer() && leg.to.plant.as_ref().is_none_or(|to| to == plant));
+        let asked_at = leg.map_or(self.now, |leg| leg.ready_at.max(lot.created_at));
+
+        Some(self.buyer_deadline(t, asked_at, self.fulfilment_rules().answer_s) + lot.order.wait_before_s)
+    }
+
     pub(super) fn material_leaves(&self, lot: &Booking, start: i64) -> i64 {
-        self.working_before(
-            None,
-            start,
-            if buyer_sends(&lot.order) { self.fulfilment_rules().material_transit_s } else { 0 },
-        )
+        let travels = buyer_sends(&lot.order) || lot.is_remake && self.sends_for_remake(lot);
+
+        self.working_before(None, start, if travels { self.fulfilment_rules().material_transit_s } else { 0 })
     }
 
     /// An operation's charge at a machine's present rates or its plant's fixed price, with the supplies that are part of it.

@@ -12,7 +12,12 @@ pub fn remake(state: &State, caller: &Caller, booking: BookingId) -> Result<Prop
     state.require_format(Format::V16, "a remake")?;
     let lots = state.lots_for(caller, &booking)?;
     let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(&booking))?;
-    let order = state.remake_order(whole)?;
+    let mut order = state.remake_order(whole)?;
+
+    // Only the plan waits for the material. The stored order has no such release, so early material can start early.
+    if let Some(release) = state.remake_release(whole.first) {
+        order.release = order.release.max(release);
+    }
 
     // A remake adds nothing to the price, so nobody has accepted a premium for it.
     let terms = Terms::default();

@@ -134,7 +134,9 @@ impl Pool {
             let mut earliest = self.tick_from(if is_supplied {
                 state.lot_supplied_from(lot, &machine.plant, reviewed)
             } else if k == 0 && material.is_none() {
-                state.material_arrives(order, reviewed)
+                state
+                    .material_arrives(order, reviewed)
+                    .max(state.remake_from(lot, &machine.plant).unwrap_or(now))
             } else {
                 reviewed
             });

@@ -15,6 +15,11 @@ async fn stage(buyer: &Http) -> Value {
     buyer.rpc("BookingService/GetBooking", json!({ "bookingId": ID })).await.ok()["booking"]["stage"].take()
 }
 
+async fn planned_end(buyer: &Http) -> i64 {
+    let reply = buyer.rpc("BookingService/GetBooking", json!({ "bookingId": ID })).await.ok();
+    number(&reply["booking"]["completesAtS"])
+}
+
 /// Changes the policy, and returns it as stored.
 async fn edit_policy(operator: &Http, edit: impl FnOnce(&mut Value)) -> Value {
     let mut policy = operator.rpc("AdminService/GetPolicy", json!({})).await.ok()["policy"].take();
@@ -152,4 +157,50 @@ async fn the_planner_books_an_owed_remake_and_the_material_is_paid_as_previewed(
     let actions: Vec<_> =
         timeline.as_array().unwrap().iter().filter_map(|event| event["action"].as_str()).collect();
     assert_eq!(actions[actions.len() - 3..], ["ACTION_RULE", "ACTION_CLAIM_DAMAGES", "ACTION_CONCEDE"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_remake_is_promised_after_its_material_is_due_and_starts_sooner_if_that_comes_early() {
+    let cluster = Cluster::start(1).await;
+    let [_, buyer, acme, ..] = found(&cluster, 0, 120).await;
+    book(&buyer, &shaft(&["lathe"])).await;
+    make(&acme).await;
+    answer(&buyer, "RECEIVE", "RECEIVE", json!({})).await.ok();
+    answer(&buyer, "INSPECT_PARTS", "REJECT_PARTS", json!({ "pieces": 2, "text": "undersize" })).await.ok();
+
+    let id = read(&acme).await["rejections"][0]["id"].take();
+    act(&acme, "REMAKE", &id, json!({})).await.ok();
+    let material = todo(&buyer, "SEND").await["transfer"].take();
+    let due = number(&material["dueS"]);
+    assert!(number(&material["sendByS"]) <= due - 4 * 3600);
+    assert!(number(&read(&buyer).await["lots"][1]["promisedByS"]) > due);
+    assert!(planned_end(&buyer).await > due);
+
+    answer(&buyer, "SEND", "SEND", json!({})).await.ok();
+    answer(&acme, "RECEIVE", "RECEIVE", json!({})).await.ok();
+    eventually("an earlier plan", || async { (1..due).contains(&planned_end(&buyer).await).then_some(()) })
+        .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_declined_remake_waits_for_its_material_at_the_next_plant() {
+    let cluster = Cluster::start(1).await;
+    let [_, buyer, acme, beta, _] = found(&cluster, 0, 120).await;
+    let mut order = shaft(&["lathe", "mill"]);
+    order["options"] = json!({ "materialSupply": "MATERIAL_SUPPLY_BUYER_SENDS" });
+    book(&buyer, &order).await;
+    answer(&buyer, "SEND", "SEND", json!({})).await.ok();
+    make(&acme).await;
+    make(&beta).await;
+
+    answer(&buyer, "RECEIVE", "RECEIVE", json!({})).await.ok();
+    answer(&buyer, "INSPECT_PARTS", "REJECT_PARTS", json!({ "pieces": 2, "text": "too wide" })).await.ok();
+    answer(&beta, "ANSWER_REJECTION", "REMAKE", json!({})).await.ok();
+    let due = number(&todo(&buyer, "SEND").await["transfer"]["dueS"]);
+    assert!(planned_end(&buyer).await > due);
+
+    let job = read(&acme).await["jobs"][1]["id"].take();
+    act(&acme, "DECLINE_JOB", &job, json!({ "text": "no chuck" })).await.ok();
+    assert_eq!(todo(&buyer, "SEND").await["transfer"]["to"]["plantId"], "gamma");
+    assert!(planned_end(&buyer).await > due);
 }
