@@ -58,7 +58,7 @@ def shop(args: argparse.Namespace) -> Json:
 
 
 def large(args: argparse.Namespace, name: str) -> Json:
-    """With the dates and weights that the data's README defines."""
+    """The source has no dates or weights, so this adds them."""
     all_ops = routes(args.data / "large-shops" / f"{name}.txt")
     loads: collections.Counter[int] = collections.Counter()
     for ops in all_ops:
