@@ -93,7 +93,7 @@ breaking-baseline: breaking ## At a release: record its schema as the baseline o
 	@$(NPM) exec --no -- buf build ../proto --exclude-source-info --output ../proto/released.binpb
 
 # The last release and its libraries. `breaking` covers millpool-proto.
-RELEASED := e031379
+RELEASED := 3c73d27
 CRATES ?= alliance audit cli files locales messages meters metrics node-agent parts solver tables scheduler \
 	$(addprefix agent-,core http modbus mqtt mtconnect opcua remote runtime s7 simulator) \
 	$(addprefix scheduler-,consensus http planner server service store)
