@@ -1,95 +1,168 @@
 //! Supplied blanks that a cancellation or an amendment leaves unused.
+//!
+//! The buyer pays in full for blanks that a plant has bought, and a cancellation fee for those
+//! that it has only ordered. `amended` is the booking's new lots, and is empty for a cancellation.
 
 use super::items::item_of;
-use crate::base::id::BookingId;
+use crate::base::id::{BookingId, PlantId};
 use crate::ledger::detail::{ChargeKind, EntryDetail};
 use crate::ledger::*;
 use crate::orders::booking::{Booking, Status};
+use crate::orders::order::Order;
 use crate::state::State;
 use std::sync::Arc;
 
 /// Blanks of a lot that has not started.
 pub(crate) struct UnusedBlanks {
     pub(crate) lot: Arc<Booking>,
+    /// Zero if the amended lots use them all.
     pub(crate) pieces: i64,
     /// Their plant has bought them, so the buyer pays for them and owns them.
     pub(crate) are_bought: bool,
 }
 
-impl State {
-    /// The blanks that plants have ordered, and that the `amended` lots do not use.
-    pub(crate) fn unused_blanks(&self, id: &BookingId, amended: &[Arc<Booking>]) -> Vec<UnusedBlanks> {
-        let mut needed: Vec<i64> = amended.iter().map(|lot| lot.order.quantity).collect();
-        let mut all = Vec::new();
+/// The blanks that an amended lot still needs.
+struct Demand<'a> {
+    order: &'a Order,
+    /// The plant of the lot's first operation.
+    plant: &'a PlantId,
+    pieces: i64,
+}
 
-        for lot in self.lots(id).into_iter().filter(|lot| lot.status == Status::Confirmed && !lot.is_remake) {
-            let window_s = i64::from(lot.terms.as_ref().map_or(0, |terms| terms.cancellation_window_s));
-            let are_bought = self.pays_for_blanks(&lot);
-            let place = lot.steps[0].place.as_ref().filter(|_| lot.steps[0].is_planned());
-            let counts =
-                place.is_some_and(|place| are_bought || window_s == 0 || place.start < self.now + window_s);
-            let Some(supplier) = self.material_supplier(&lot).filter(|_| counts) else { continue };
-
-            let mut pieces = if are_bought { self.ask_bought_blanks(&lot) } else { lot.order.quantity };
-            for (new, needed) in amended.iter().zip(&mut needed) {
-                let station =
-                    new.steps[0].place.as_ref().and_then(|place| self.stations().get(&place.machine));
-                if new.order.has_blanks_of(&lot.order)
-                    && station.is_some_and(|it| it.machine.plant == *supplier)
-                {
-                    let used = pieces.min(*needed);
-                    pieces -= used;
-                    *needed -= used;
-                }
+impl UnusedBlanks {
+    /// Gives blanks to the amended lots that need the same kind at their `supplier`, in lot order.
+    fn allocate(&mut self, supplier: &PlantId, demands: &mut [Demand<'_>]) {
+        for demand in demands {
+            if demand.plant == supplier && demand.order.has_blanks_of(&self.lot.order) {
+                let used = self.pieces.min(demand.pieces);
+                self.pieces -= used;
+                demand.pieces -= used;
             }
-            all.push(UnusedBlanks { lot, pieces, are_bought });
         }
-        all
     }
 
-    /// The fees for them. Reselling the machine's time does not return these. A cancelled lot keeps the line of bought blanks.
+    /// The share of their price that the buyer pays, basis points.
+    fn fee_bp(&self) -> i64 {
+        if self.are_bought {
+            return WHOLE_BP;
+        }
+
+        self.lot.terms.as_ref().map_or(0, |terms| i64::from(terms.cancellation_fee_bp))
+    }
+
+    /// The note of the fee's entry. The audit log hashes it, so its text must not change.
+    fn note(&self) -> String {
+        let pieces = self.pieces;
+
+        if self.are_bought {
+            format!("已购毛坯 {pieces} 件，归买方所有 {pieces} blanks were bought, and belong to the buyer")
+        } else {
+            format!("{pieces} 件毛坯的备料取消费 Cancellation fee for {pieces} blanks")
+        }
+    }
+}
+
+impl State {
+    /// The blanks that plants have ordered and that the `amended` lots do not use, in lot order.
+    pub(crate) fn unused_blanks(&self, id: &BookingId, amended: &[Arc<Booking>]) -> Vec<UnusedBlanks> {
+        let mut demands: Vec<Demand<'_>> =
+            amended.iter().filter_map(|lot| self.demand_for_blanks(lot)).collect();
+        let mut unused = Vec::new();
+
+        for lot in self.lots(id) {
+            let Some(mut blanks) = self.committed_blanks(&lot) else { continue };
+            let Some(supplier) = self.material_supplier(&lot) else { continue };
+
+            blanks.allocate(supplier, &mut demands);
+            unused.push(blanks);
+        }
+
+        unused
+    }
+
+    /// The fees for unused blanks. Reselling the machine's time does not return them.
     pub(super) fn material_fees(&self, id: &BookingId, amended: &[Arc<Booking>]) -> Vec<Slot> {
-        let mut unused = self.unused_blanks(id, amended);
-        unused.retain(|it| if it.are_bought { !amended.is_empty() } else { !self.ask_waives_fee(*id) });
+        let is_amendment = !amended.is_empty();
+        let mut fees = Vec::new();
 
-        unused.iter().filter_map(|blanks| self.material_fee(blanks)).collect()
+        for blanks in self.unused_blanks(id, amended) {
+            // A cancelled lot keeps its price line for bought blanks, so they need no fee.
+            let is_charged = if blanks.are_bought { is_amendment } else { !self.ask_waives_fee(*id) };
+            if is_charged {
+                fees.extend(self.material_fee(&blanks));
+            }
+        }
+
+        fees
     }
 
-    fn pays_for_blanks(&self, lot: &Booking) -> bool {
-        self.ask_bought_blanks(lot) > 0
-    }
-
-    /// The detail of a slot's item, if it is such a fee. Ask the state in which the fee was calculated.
+    /// The detail of a slot's item, if it is a fee for blanks. Ask the state that calculated it.
     pub(super) fn material_detail(&self, item: &Item) -> Option<EntryDetail> {
-        let lots = self.lots(&item.booking.filter(|_| item.kind == Kind::OneOffCost)?);
-        let are_bought = lots.get(item.lot as usize).is_some_and(|lot| self.pays_for_blanks(lot));
+        if item.kind != Kind::OneOffCost {
+            return None;
+        }
+
+        let lots = self.lots(&item.booking?);
+        let lot = lots.get(item.lot as usize);
+        let are_bought = lot.is_some_and(|lot| self.ask_bought_blanks(lot) > 0);
         let kind = if are_bought { ChargeKind::BoughtBlanks } else { ChargeKind::MaterialFee };
 
         Some(EntryDetail::Cause(kind))
     }
 
-    fn material_fee(&self, UnusedBlanks { lot, pieces, are_bought }: &UnusedBlanks) -> Option<Slot> {
-        let material_fen =
-            self.agreed_supplies(lot, 0).material_fen.min(self.promised_supplies(lot).material_fen);
-        let fee_bp = if *are_bought { WHOLE_BP } else { lot.terms.as_ref()?.cancellation_fee_bp.into() };
-        let fen = share(share(material_fen, *pieces, lot.order.quantity), fee_bp, WHOLE_BP);
+    /// An amended lot's whole demand; None if its first operation has no machine.
+    fn demand_for_blanks<'a>(&'a self, lot: &'a Booking) -> Option<Demand<'a>> {
+        let place = lot.steps[0].place.as_ref()?;
+        let station = self.stations().get(&place.machine)?;
 
-        let note = match are_bought {
-            true => format!(
-                "已购毛坯 {pieces} 件，归买方所有 {pieces} blanks were bought, and belong to the buyer"
-            ),
-            false => format!("{pieces} 件毛坯的备料取消费 Cancellation fee for {pieces} blanks"),
-        };
-        let owner = self.owner_of(&lot.steps[0].place.as_ref()?.machine);
-        let item = Item { note, ..item_of(Kind::OneOffCost, lot, 0, owner.as_ref()) };
+        Some(Demand { order: &lot.order, plant: &station.machine.plant, pieces: lot.order.quantity })
+    }
 
-        (fen > 0).then(|| Slot {
-            entry: 0,
-            item,
-            end: 0,
-            unsold: Vec::new(),
-            left: lot.split(fen),
-            bookings_given: 0,
-        })
+    /// The blanks that a supplier has bought or ordered by now for a lot that has not started.
+    fn committed_blanks(&self, lot: &Arc<Booking>) -> Option<UnusedBlanks> {
+        if lot.status != Status::Confirmed || lot.is_remake || !lot.steps[0].is_planned() {
+            return None;
+        }
+        let place = lot.steps[0].place.as_ref()?;
+
+        let bought = self.ask_bought_blanks(lot);
+        if bought > 0 {
+            return Some(UnusedBlanks { lot: lot.clone(), pieces: bought, are_bought: true });
+        }
+
+        if !is_in_cancellation_window(lot, place.start, self.now) {
+            return None;
+        }
+        Some(UnusedBlanks { lot: lot.clone(), pieces: lot.order.quantity, are_bought: false })
+    }
+
+    /// The fee for one lot's blanks, as a slot without time to resell; None if nothing is due.
+    fn material_fee(&self, blanks: &UnusedBlanks) -> Option<Slot> {
+        let lot = &blanks.lot;
+        let agreed_fen = self.agreed_supplies(lot, 0).material_fen;
+        let promised_fen = self.promised_supplies(lot).material_fen;
+
+        // Each share rounds down, so merging the two would change the amounts of a replayed log.
+        let unused_fen = share(agreed_fen.min(promised_fen), blanks.pieces, lot.order.quantity);
+        let fee_fen = share(unused_fen, blanks.fee_bp(), WHOLE_BP);
+        if fee_fen <= 0 {
+            return None;
+        }
+
+        let place = lot.steps[0].place.as_ref()?;
+        let owner = self.owner_of(&place.machine);
+        let item = Item { note: blanks.note(), ..item_of(Kind::OneOffCost, lot, 0, owner.as_ref()) };
+
+        Some(Slot { entry: 0, item, end: 0, unsold: Vec::new(), left: lot.split(fee_fen), bookings_given: 0 })
+    }
+}
+
+/// Whether a lot starts soon enough for a cancellation fee. Without a window, every lot does.
+fn is_in_cancellation_window(lot: &Booking, start: i64, now: i64) -> bool {
+    match &lot.terms {
+        Some(terms) if terms.cancellation_window_s > 0 => {
+            start < now + i64::from(terms.cancellation_window_s)
+        }
+        _ => true,
     }
 }
