@@ -5,7 +5,7 @@ use rustix::process::{Pid, setpriority_process};
 use std::process::Command;
 
 /// Gives this process the lowest priority. It then sends only as much as the coordinators leave time for.
-pub(crate) fn give_way() -> anyhow::Result<()> {
+pub(crate) fn lower_priority() -> anyhow::Result<()> {
     for thread in std::fs::read_dir("/proc/self/task").context("listing this process's threads")? {
         let id = thread?.file_name().to_string_lossy().parse().ok().and_then(Pid::from_raw);
         match setpriority_process(id, 19) {

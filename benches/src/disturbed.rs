@@ -51,7 +51,7 @@ pub(crate) async fn run(
     let floor = Floor::open(stage, plants).await?;
     let mut beside: JoinSet<_> =
         floor.plants.iter().map(|plant| chatter(plant.voice.clone(), plant.machines.clone())).collect();
-    let mut known = Known::follow(stage, &floor).await?;
+    let mut known = Known::subscribe(stage, &floor).await?;
     let (mut lists, mut buyers) = (Sample::new()?, Sample::new()?);
     let (begun, mut moved, mut at_risk) = (Instant::now(), 0, BTreeSet::new());
     for number in 0..count {
@@ -148,7 +148,7 @@ enum News {
 }
 
 impl Known {
-    async fn follow(stage: &Stage, floor: &Floor) -> anyhow::Result<Self> {
+    async fn subscribe(stage: &Stage, floor: &Floor) -> anyhow::Result<Self> {
         let (sender, news) = mpsc::channel(NEWS_MAX);
         let mut bringing = JoinSet::new();
         let mut lists = Vec::new();

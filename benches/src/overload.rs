@@ -42,7 +42,7 @@ pub(crate) async fn run(
     results: &mut Results,
 ) -> anyhow::Result<()> {
     if args.yielding {
-        cores::give_way()?;
+        cores::lower_priority()?;
         results.note("the clients had the lowest priority, at the peaks too".to_owned());
     }
     if args.separate_cores {

@@ -17,7 +17,7 @@ async fn main() -> Result<()> {
     })?;
 
     let booking_id = book_once(&client, &reference).await?;
-    follow(&client, &booking_id).await?;
+    await_acceptance(&client, &booking_id).await?;
 
     let statement = client.get_statement(Default::default()).await?.statement.unwrap_or_default();
     println!("This month's statement: {} fen", statement.total_fen);
@@ -65,7 +65,7 @@ async fn book_once(client: &Client, reference: &str) -> Result<String> {
 }
 
 /// Reads the feed from its start until the parts are accepted. An ERP would resume from a stored cursor.
-async fn follow(client: &Client, booking_id: &str) -> Result<()> {
+async fn await_acceptance(client: &Client, booking_id: &str) -> Result<()> {
     let mut feed = client.watch_events(Default::default());
     loop {
         for event in feed.next().await?.events.iter().filter(|event| event.booking_id == booking_id) {

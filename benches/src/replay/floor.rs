@@ -43,10 +43,11 @@ struct Run {
 }
 
 impl Floor {
-    /// Lets running operations follow their machines' open time. Call it after a change of the state, before time passes.
-    pub(super) fn follow(&mut self, state: &State) {
+    /// Adjusts running operations to their machines' open time. Call it after a change of the
+    /// state, before time passes.
+    pub(super) fn reconcile(&mut self, state: &State) {
         for real in self.runs.values_mut().filter_map(|run| run.real.as_mut()) {
-            real.follow(state);
+            real.reconcile(state);
         }
     }
 

@@ -84,7 +84,7 @@ impl<'a> OwnFloor<'a> {
     }
 
     /// Pauses and resumes jobs for pool work and breakdowns. Call it after a change of the state, before time passes.
-    pub(super) fn follow(&mut self, state: &State) {
+    pub(super) fn reconcile(&mut self, state: &State) {
         let now = state.now();
         for (machine, run) in &mut self.runs {
             let job = &self.scenario.own_jobs[run.job];
@@ -100,7 +100,7 @@ impl<'a> OwnFloor<'a> {
                 self.worked.push((machine.clone(), Window::new(since, now)));
             }
             let can_work = run.since.is_some() && station.down.is_none();
-            run.work.follow(now, can_work.then_some(&plan.working[run.machine_index].windows));
+            run.work.reconcile(now, can_work.then_some(&plan.working[run.machine_index].windows));
         }
     }
 

@@ -50,11 +50,11 @@ impl Running {
         running
     }
 
-    /// Follows any change of the machine's open time.
-    pub(super) fn follow(&mut self, state: &State) {
+    /// Adjusts to any change of the machine's open time.
+    pub(super) fn reconcile(&mut self, state: &State) {
         let Some(station) = state.stations().get(&self.machine) else { return };
         let now = state.now();
-        if self.work.follow(now, station.down.is_none().then_some(&station.open)) {
+        if self.work.reconcile(now, station.down.is_none().then_some(&station.open)) {
             self.update_setup(station, now);
         }
     }

@@ -233,11 +233,11 @@ impl<'a> Simulation<'a> {
                     let report = Command::ReportManually { machine: machine.clone(), what: *what };
                     apply(&mut self.state, at, report)?;
                     self.repair()?;
-                    self.follow(&before)?;
+                    self.replan(&before)?;
                 }
                 Event::OwnJobs(jobs) => {
                     self.enter_own_jobs(jobs).context("entering own work")?;
-                    self.follow(&before)?;
+                    self.replan(&before)?;
                 }
                 Event::Round => {
                     self.floor.decline(self.scenario, &mut self.state)?;
@@ -252,8 +252,8 @@ impl<'a> Simulation<'a> {
     /// Runs the shop floor up to and including `until`.
     fn advance(&mut self, until: i64) -> anyhow::Result<()> {
         loop {
-            self.floor.follow(&self.state);
-            self.own_floor.follow(&self.state);
+            self.floor.reconcile(&self.state);
+            self.own_floor.reconcile(&self.state);
             let reaction = self.next_reaction().filter(|(at, _)| *at <= until);
             // An own job that ends when pool work starts is not interrupted.
             let pool_until = match &reaction {
@@ -266,19 +266,19 @@ impl<'a> Simulation<'a> {
                 let Some((at, reaction)) = reaction else { return Ok(()) };
                 self.react(at, reaction)?;
             }
-            self.follow(&before)?;
+            self.replan(&before)?;
         }
     }
 
     /// Does what the leader does after the entries since `before`.
-    fn follow(&mut self, before: &State) -> anyhow::Result<()> {
+    fn replan(&mut self, before: &State) -> anyhow::Result<()> {
         // Other late lots wait for the next round.
         let mut disturbed = repair::backlog(&self.state);
         disturbed
             .retain(|id| self.state.bookings().get(id).is_some_and(|lot| lot.revision > before.revision()));
         self.repair_lots(disturbed)?;
 
-        if let Some(command) = repair::follow(&self.state, &changed_machines(before, &self.state)) {
+        if let Some(command) = repair::left_shift(&self.state, &changed_machines(before, &self.state)) {
             let now = self.state.now();
             apply(&mut self.state, now, command).context("following the floor")?;
         }

@@ -29,7 +29,7 @@ impl Work {
     }
 
     /// Continues in `open` from `now` on, or stops if that is None. Returns whether this is a change.
-    pub(super) fn follow(&mut self, now: i64, open: Option<&Windows>) -> bool {
+    pub(super) fn reconcile(&mut self, now: i64, open: Option<&Windows>) -> bool {
         let is_same = match [self.open.as_ref(), open].map(|open| open.map(|open| open.ending_after(now))) {
             [Some(old), Some(new)] => std::ptr::eq(old, new) || old == new,
             [old, new] => old == new,
@@ -113,11 +113,11 @@ mod tests {
     #[test]
     fn the_end_follows_overtime_and_breakdowns() {
         let mut work = Work::start(8 * HOUR, 9 * HOUR, &open_until(16), FreeOverrun::default());
-        assert!(!work.follow(9 * HOUR, Some(&open_until(16))));
+        assert!(!work.reconcile(9 * HOUR, Some(&open_until(16))));
         for (now, closes, end) in
             [(10, Some(18), Some(17)), (11, Some(16), Some(33)), (12, None, None), (15, Some(16), Some(36))]
         {
-            assert!(work.follow(now * HOUR, closes.map(open_until).as_ref()));
+            assert!(work.reconcile(now * HOUR, closes.map(open_until).as_ref()));
             assert_eq!(work.end(), end.map(|hour: i64| hour * HOUR), "at {now}:00");
         }
         assert_eq!(work.reaches(HOUR), Some(35 * HOUR));
@@ -128,8 +128,8 @@ mod tests {
         let overrun = FreeOverrun { planned_end: 16 * HOUR, limit_s: 2 * HOUR };
         let mut work = Work::start(8 * HOUR, 10 * HOUR, &open_until(16), overrun);
         assert_eq!(work.end(), Some(18 * HOUR));
-        work.follow(17 * HOUR, None);
-        work.follow(20 * HOUR, Some(&open_until(16)));
+        work.reconcile(17 * HOUR, None);
+        work.reconcile(20 * HOUR, Some(&open_until(16)));
         assert_eq!(work.end(), Some(33 * HOUR));
     }
 }

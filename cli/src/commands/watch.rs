@@ -49,7 +49,7 @@ pub async fn run(args: &WatchArgs, context: &mut Context<'_>) -> Result<(), Fail
     if args.plan {
         let watch = client.watch_plan(WatchPlanRequest { start_revision });
         let mut known = (start_revision.checked_sub(1), None);
-        return follow(watch, args.changes, context, |answer, output| {
+        return print_changes(watch, args.changes, context, |answer, output| {
             plan_changed(answer, &mut known, output)
         })
         .await;
@@ -57,7 +57,7 @@ pub async fn run(args: &WatchArgs, context: &mut Context<'_>) -> Result<(), Fail
     let booking_id = args.booking.clone().unwrap_or_default();
     let watch = client.watch_bookings(WatchBookingsRequest { start_revision, booking_id });
     let (mut known, mut told) = (BTreeMap::new(), Told(start_revision.checked_sub(1)));
-    follow(watch, args.changes, context, |answer, output| {
+    print_changes(watch, args.changes, context, |answer, output| {
         bookings_changed(answer, &mut known, output)?;
         Ok(told.changes(answer))
     })
@@ -79,8 +79,8 @@ impl Told {
     }
 }
 
-/// Follows a watch to its end, if it has one. `tell` prints a message and counts its changes.
-async fn follow<Q: Follow>(
+/// Reads a watch to its end, if it has one. `tell` prints a message and counts its changes.
+async fn print_changes<Q: Follow>(
     mut watch: Watch<Q>,
     changes_max: u64,
     context: &mut Context<'_>,

@@ -147,7 +147,7 @@ impl History {
     pub fn lose(&mut self) -> Vec<MachineEvent> {
         let mut events = Vec::new();
         if self.begun() && !std::mem::replace(&mut self.lost, true) {
-            self.turn(self.seen_ms, MachineState::Unknown, &mut events);
+            self.set_machine_state(self.seen_ms, MachineState::Unknown, &mut events);
             let after_s = self.rules.down_after_s;
             events.extend(self.downtime.record(self.seen_ms, MachineState::Unknown, "", after_s));
         }
@@ -174,7 +174,7 @@ impl History {
         events: &mut Vec<MachineEvent>,
     ) {
         let at_ms = at_ms.max(self.told_ms);
-        self.turn(at_ms, state, events);
+        self.set_machine_state(at_ms, state, events);
         for observed in observed {
             self.record(at_ms, *observed, events);
         }
@@ -272,7 +272,7 @@ impl History {
 
     /// Sets the state of a manually reported machine.
     pub fn turn_to(&mut self, now_ms: i64, state: MachineState, events: &mut Vec<MachineEvent>) {
-        self.turn(now_ms, state, events);
+        self.set_machine_state(now_ms, state, events);
         self.seen(now_ms);
     }
 
@@ -320,7 +320,7 @@ impl History {
         self.lost = false;
     }
 
-    fn turn(&mut self, at_ms: i64, state: MachineState, events: &mut Vec<MachineEvent>) {
+    fn set_machine_state(&mut self, at_ms: i64, state: MachineState, events: &mut Vec<MachineEvent>) {
         if self.state() == state && self.begun() {
             return;
         }

@@ -326,7 +326,7 @@ impl Node {
             (Kind::Command, _) => Vec::new(),
             (Kind::Birth, None) => self.node_born(payload),
             (Kind::Death, None) => self.node_died(payload),
-            (kind, device) => match self.follow(payload.seq) {
+            (kind, device) => match self.advance_sequence(payload.seq) {
                 Err(news) => news,
                 Ok(()) => self.take_next(kind, device, payload),
             },
@@ -395,7 +395,7 @@ impl Node {
 
     /// Whether the message is the next one of a node that was born; otherwise, what that means. A message
     /// without a number is taken for the next: some writers leave out a 0.
-    fn follow(&mut self, seq: Option<u64>) -> Result<(), Vec<News>> {
+    fn advance_sequence(&mut self, seq: Option<u64>) -> Result<(), Vec<News>> {
         let Some(next) = self.next_seq else {
             self.wants = Some("a message arrived before the node's birth message");
             return Err(Vec::new());

@@ -86,7 +86,7 @@ pub(crate) fn run_with_rules(
         loop {
             let error = tokio::select! {
                 () = stop.cancelled() => return Ok(()),
-                error = client.follow(&mut backoff) => error,
+                error = client.read_until_error(&mut backoff) => error,
             };
             let delay = match &error {
                 AdapterError::Outbox(error) => return Err(error.clone()),
@@ -143,14 +143,14 @@ struct Client {
 
 impl Client {
     /// Reads until something goes wrong.
-    async fn follow(&mut self, backoff: &mut Backoff) -> AdapterError {
-        match self.try_follow(backoff).await {
+    async fn read_until_error(&mut self, backoff: &mut Backoff) -> AdapterError {
+        match self.try_read(backoff).await {
             Err(error) => error,
             Ok(never) => match never {},
         }
     }
 
-    async fn try_follow(&mut self, backoff: &mut Backoff) -> Result<std::convert::Infallible, AdapterError> {
+    async fn try_read(&mut self, backoff: &mut Backoff) -> Result<std::convert::Infallible, AdapterError> {
         let mut device = self.probe().await?;
         loop {
             if !self.monitor.watch.reads_on() || self.monitor.watch.lacks_inputs() {

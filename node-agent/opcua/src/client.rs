@@ -81,7 +81,7 @@ pub(crate) fn run_with(
         // A restart is a time in which nothing was seen.
         client.lose("the agent was started").await?;
         loop {
-            let error = client.follow(&stop, &mut backoff).await;
+            let error = client.run_session(&stop, &mut backoff).await;
             if stop.is_cancelled() {
                 return Ok(());
             }
@@ -140,7 +140,7 @@ struct Client {
 
 impl Client {
     /// Opens a session and reads until something goes wrong, or `stop`.
-    async fn follow(&mut self, stop: &CancellationToken, backoff: &mut Backoff) -> AdapterError {
+    async fn run_session(&mut self, stop: &CancellationToken, backoff: &mut Backoff) -> AdapterError {
         let opened = tokio::select! {
             () = stop.cancelled() => return AdapterError::Refused("stopped".to_owned()),
             opened = Open::connect_with(&self.server, &self.access, &self.pki) => opened,

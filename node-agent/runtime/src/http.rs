@@ -154,9 +154,9 @@ mod tests {
             |plant| plant.outbox.waiting = 1,
             |plant| plant.outbox.waiting_s = WAITING_S_MAX,
         ];
-        for (at, befall) in troubles.iter().enumerate() {
+        for (at, inject) in troubles.iter().enumerate() {
             let mut plant = well();
-            befall(&mut plant);
+            inject(&mut plant);
             assert!(!is_well(&plant), "trouble {at}");
         }
     }

@@ -28,7 +28,7 @@ impl Machine {
     pub(super) fn change_over(&mut self, events: &mut Vec<MachineEvent>) {
         if let Some(until_ms) = self.memory.changeover_until_ms.take() {
             self.memory.free_since_ms = until_ms;
-            return self.turn(until_ms, MachineState::Idle, events);
+            return self.set_machine_state(until_ms, MachineState::Idle, events);
         }
         let Some((start_ms, next)) = self.next_changeover() else { return };
         // Only an operation that ran late delays it; a list that arrives during its window does not.
@@ -36,7 +36,7 @@ impl Machine {
         let (planned_s, until_ms) = (next.start_s, (next.end_s * 1000).max(earliest_end_ms).max(start_ms));
         self.memory.changeovers_begun.push(planned_s);
         (self.memory.free_since_ms, self.memory.changeover_until_ms) = (start_ms, Some(until_ms));
-        self.turn(start_ms, MachineState::Setup, events);
+        self.set_machine_state(start_ms, MachineState::Setup, events);
     }
 
     fn next_changeover(&self) -> Option<(i64, &Changeover)> {

@@ -268,7 +268,7 @@ impl Machine {
         let mut events = Vec::new();
         if !self.begun() {
             self.memory.free_since_ms = now_ms;
-            self.turn(now_ms, MachineState::Idle, &mut events);
+            self.set_machine_state(now_ms, MachineState::Idle, &mut events);
         }
         while events.len() < EVENTS_AT_ONCE_MAX && self.next_ms().is_some_and(|next_ms| next_ms <= now_ms) {
             match self.memory.running.take() {
@@ -325,12 +325,12 @@ impl Machine {
             ..Running::default()
         };
         if !set_up {
-            self.turn(started_ms, MachineState::Setup, events);
+            self.set_machine_state(started_ms, MachineState::Setup, events);
         }
         events.push(MachineEvent { at_ms: started_ms, what: What::OperationStarted(started) });
         if set_up {
             self.enter(&mut running, started_ms);
-            self.turn(started_ms, running.work_state(), events);
+            self.set_machine_state(started_ms, running.work_state(), events);
         }
         self.memory.running = Some(running);
     }
@@ -389,7 +389,7 @@ impl Machine {
             Next::SetUp => {
                 running.set_up = true;
                 self.enter(&mut running, at_ms);
-                self.turn(at_ms, running.work_state(), events);
+                self.set_machine_state(at_ms, running.work_state(), events);
             }
             Next::BreaksDown => {
                 running.broke_down = true;
@@ -404,14 +404,14 @@ impl Machine {
                     ..MachineDown::default()
                 };
                 events.push(MachineEvent { at_ms, what: What::MachineDown(down) });
-                self.turn(at_ms, MachineState::Blocked, events);
+                self.set_machine_state(at_ms, MachineState::Blocked, events);
                 events.push(self.progress(&running, at_ms));
                 if let Some(course) = &mut running.course {
                     course.stop(at_ms);
                 }
             }
             Next::Repaired => return self.repaired(running, at_ms, &fate, events),
-            Next::GivesWay => return self.give_way(running, at_ms, events),
+            Next::GivesWay => return self.preempt(running, at_ms, events),
             Next::OverrunKnown => {
                 running.overran = true;
                 running.end_ms += fate.extra_ms;
@@ -425,7 +425,7 @@ impl Machine {
                 if let (Some(course), Some(recorded)) = (&mut running.course, self.options.like) {
                     course.step(recorded);
                 }
-                self.turn(at_ms, running.work_state(), events);
+                self.set_machine_state(at_ms, running.work_state(), events);
             }
             Next::Scrapped => {
                 let item = running.item();
@@ -465,10 +465,10 @@ impl Machine {
         };
         if self.items.iter().any(same) {
             self.enter(&mut running, at_ms);
-            self.turn(at_ms, running.work_state(), events);
+            self.set_machine_state(at_ms, running.work_state(), events);
             self.memory.running = Some(running);
         } else {
-            self.turn(at_ms, MachineState::Idle, events);
+            self.set_machine_state(at_ms, MachineState::Idle, events);
         }
     }
 
@@ -482,7 +482,7 @@ impl Machine {
         let attempt = running.attempt;
         self.memory.over.push(Over { booking_id, operation, at_ms, scrapped, attempt, lost_s });
         self.memory.free_since_ms = at_ms;
-        self.turn(at_ms, MachineState::Idle, events);
+        self.set_machine_state(at_ms, MachineState::Idle, events);
     }
 
     fn finished(&self, running: &Running, fate: &Disturbances) -> OperationFinished {
@@ -536,7 +536,7 @@ impl Machine {
         MachineEvent { at_ms, what: What::OperationProgress(progress) }
     }
 
-    fn turn(&mut self, at_ms: i64, state: MachineState, events: &mut Vec<MachineEvent>) {
+    fn set_machine_state(&mut self, at_ms: i64, state: MachineState, events: &mut Vec<MachineEvent>) {
         if self.memory.state() != state {
             self.memory.state = state.into();
             let changed = StateChanged { state: state.into() };

@@ -41,14 +41,14 @@ impl Machine {
         pool_ms.into_iter().chain(self.open_changeover().map(|(start_ms, _)| start_ms)).min()
     }
 
-    pub(super) fn give_way(&mut self, mut work: Running, at_ms: i64, events: &mut Vec<MachineEvent>) {
+    pub(super) fn preempt(&mut self, mut work: Running, at_ms: i64, events: &mut Vec<MachineEvent>) {
         if self.items.iter().any(|item| work.is(item)) {
             events.push(self.progress(&work, at_ms));
             work.course.iter_mut().for_each(|course| course.stop(at_ms));
             self.memory.paused = Some(Paused { work, since_ms: at_ms });
         }
         self.memory.free_since_ms = at_ms;
-        self.turn(at_ms, MachineState::Idle, events);
+        self.set_machine_state(at_ms, MachineState::Idle, events);
     }
 
     /// Resumes the paused work if it is `item`. Other own work ends the pause, as it does for the coordinator.
@@ -61,7 +61,11 @@ impl Machine {
         if work.set_up {
             self.enter(&mut work, at_ms);
         }
-        self.turn(at_ms, if work.set_up { work.work_state() } else { MachineState::Setup }, events);
+        self.set_machine_state(
+            at_ms,
+            if work.set_up { work.work_state() } else { MachineState::Setup },
+            events,
+        );
         self.memory.running = Some(work);
         true
     }

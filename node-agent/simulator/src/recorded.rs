@@ -177,7 +177,7 @@ impl Course {
         let mut rng = Rng::from_seed(self.rng);
         self.hidden = false;
         self.sight_until_ms = at_ms.saturating_add(recorded.seen.draw_ms(&mut rng));
-        self.turn(recorded, at_ms, State::Producing, &mut rng);
+        self.enter_state(recorded, at_ms, State::Producing, &mut rng);
         self.rng = rng.next();
     }
 
@@ -208,7 +208,7 @@ impl Course {
             let stretch =
                 recorded.stretch.iter().find(|stretch| MachineState::from(stretch.state) == self.state());
             let next = stretch.map_or(State::Producing, |stretch| stretch.draw_next(&mut rng));
-            self.turn(recorded, at_ms, next, &mut rng);
+            self.enter_state(recorded, at_ms, next, &mut rng);
         } else {
             let lasts_ms = recorded.dropout.draw_ms(&mut rng);
             self.hidden = true;
@@ -226,7 +226,7 @@ impl Course {
         }
     }
 
-    fn turn(&mut self, recorded: &Recorded, at_ms: i64, state: State, rng: &mut Rng) {
+    fn enter_state(&mut self, recorded: &Recorded, at_ms: i64, state: State, rng: &mut Rng) {
         self.paused_ms = self.paused_ms(at_ms);
         self.state = MachineState::from(state).into();
         self.since_ms = at_ms;

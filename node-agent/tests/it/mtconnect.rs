@@ -179,12 +179,7 @@ async fn a_recorded_day_gives_the_states_that_its_lines_give() {
 
 /// Plays a day with one operation due at `start` and another ten hours later. Returns when the first one started, when it
 /// finished, and its result.
-async fn follow_operation(
-    day: &Day,
-    start: &str,
-    run_s: u32,
-    quantity: u32,
-) -> (i64, i64, OperationFinished) {
+async fn play_operation(day: &Day, start: &str, run_s: u32, quantity: u32) -> (i64, i64, OperationFinished) {
     let served = day.serve(|replay| replay.speed = 5_000.0).await;
     let dir = tempfile::tempdir().unwrap();
     let start = ms(start) / 1000;
@@ -228,7 +223,7 @@ async fn follow_operation(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn activity_is_bound_to_the_due_operation() {
-    let (from_ms, until_ms, done) = follow_operation(&Day::own(), "2026-11-23T06:28:00Z", 9_000, 10).await;
+    let (from_ms, until_ms, done) = play_operation(&Day::own(), "2026-11-23T06:28:00Z", 9_000, 10).await;
     // From the first ACTIVE in automatic mode to the tenth piece. A feed hold and a drop-out do not end the job.
     assert_eq!((from_ms, until_ms), (ms("2026-11-23T06:30:00Z"), ms("2026-11-23T08:58:00.250Z")));
     assert_eq!((done.pieces_good, done.measured_s, done.energy_measured), (10, 8_880, false));

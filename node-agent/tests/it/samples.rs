@@ -204,7 +204,7 @@ enum Harm {
 }
 
 impl Harm {
-    fn befall(self, file: &Path) {
+    fn apply_to(self, file: &Path) {
         let mut bytes = std::fs::read(file).unwrap();
         let harmed = match self {
             Self::Rubbish => bytes.len().min(1 << 20),
@@ -250,7 +250,7 @@ async fn a_damaged_store_is_moved_aside_or_said_to_be_broken_and_new_samples_are
         for harm in [Harm::Rubbish, Harm::Beginning, Harm::Gone] {
             let folder = dir.path().join(format!("{at}-{harm:?}"));
             copy(&good, &folder.join(FOLDER));
-            harm.befall(&folder.join(FOLDER).join(name));
+            harm.apply_to(&folder.join(FOLDER).join(name));
             let store = Store::open(&folder, Options::default(), || NOON_MS);
             store.keep(&[(NOON_MS, 7.0)]).await;
             let (rows, summary) = store.ask(NOON_MS, i64::MAX).await;

@@ -1,13 +1,13 @@
 //! The planner: every write passes through it on its way to the log, and it computes quotes.
 //!
-//! It keeps a **live** state, which is the applied state plus the entries in flight, so that concurrent
-//! bookings seldom conflict. A booking is placed on the solver's model of that state, applied to it, and
-//! submitted. The live state refuses what the log would refuse, but the log decides: if it refuses the
-//! placement, the booking is placed again within its terms.
+//! It keeps a **speculative** state, which is the applied state plus the entries in flight, so that
+//! concurrent bookings seldom conflict. A booking is placed on the solver's model of that state,
+//! applied to it, and submitted. The speculative state refuses what the log would refuse, but the
+//! log decides: if it refuses the placement, the booking is placed again within its terms.
 //!
 //! | Folder | Content |
 //! |---|---|
-//! | `requests` | The request loop, its queues and its live state |
+//! | `requests` | The request loop, its queues and its speculative state |
 //! | [`pool`] | The solver's model of the state, which it reads through `view` |
 //! | `search` | The one search for lots, moves and overtime |
 //! | `orders`, [`list`] | Quotes, bookings, amendments, remakes and order lists, which call the search |
@@ -58,7 +58,7 @@ pub use requests::queue::QUEUE_MAX;
 pub use requests::turns::{TURNS_MAX, Turns, Work};
 pub use requests::upgrade;
 #[doc(hidden)]
-pub use search::Way;
+pub use search::PlacementOption;
 
 use crate::clock::Clock;
 use crate::consensus::Offload;

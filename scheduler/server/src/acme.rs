@@ -134,10 +134,10 @@ impl Acme {
     async fn attempt(&self, progress: &mut Progress, nodes: u64) -> Result<(), Failure> {
         if progress.advice_due <= Instant::now() {
             progress.advice_due = Instant::now() + ADVICE_EVERY;
-            self.follow_advice().await;
+            self.apply_renewal_advice().await;
         }
 
-        progress.backoff.follow_clock(now_s());
+        progress.backoff.clamp_to_clock(now_s());
         let is_due = self.until_renewal().is_zero();
         if is_due && progress.backoff.retry_at(nodes) <= now_s() {
             let reached = self.authority.reach().await;
@@ -155,12 +155,12 @@ impl Acme {
         Ok(())
     }
 
-    async fn follow_advice(&self) {
+    async fn apply_renewal_advice(&self) {
         let Some(mut issued) = self.current.borrow().clone() else { return };
         let Some(id) = issued.identifier() else { return };
 
         if let Some(window) = self.authority.renewal_window(&id).await {
-            issued.follow_advice(window, random());
+            issued.apply_renewal_advice(window, random());
             self.current.send_replace(Some(issued));
         }
     }

@@ -75,8 +75,9 @@ impl Renewable {
         Ok(Arc::new(config))
     }
 
-    /// Follows the files. A new certificate is used only if it fits its key, has not expired, and `adopt` accepts it.
-    pub(crate) async fn follow(self: Arc<Self>, adopt: impl Fn(Identity) -> Result<(), String>) {
+    /// Reloads the files when they change. A new certificate is used only if it fits its key, has
+    /// not expired, and `adopt` accepts it.
+    pub(crate) async fn reload_on_change(self: Arc<Self>, adopt: impl Fn(Identity) -> Result<(), String>) {
         let (setting, mut reported) = (self.files[0].0, None);
         loop {
             let current = self.current.borrow().clone();
@@ -174,7 +175,7 @@ impl NodeTls {
             .ca_certificate(Certificate::from_pem(&self.ca))
             .timeout(limits::CONNECT_DEADLINE);
         let (renewed, client) = watch::channel(base.clone().identity(self.identity.clone()));
-        tokio::spawn(self.own.clone().follow(move |identity| {
+        tokio::spawn(self.own.clone().reload_on_change(move |identity| {
             certificate::check(&config)?;
             renewed.send_replace(base.clone().identity(identity));
             Ok(())

@@ -95,7 +95,7 @@ impl Prepared {
             http::router_with_mailer(core, services, self.settings, options, resets).route("/health", health);
         let (tls, own) = self.tls.unzip();
         if let Some(own) = own {
-            tokio::spawn(own.follow(|_| Ok(())));
+            tokio::spawn(own.reload_on_change(|_| Ok(())));
         }
         http::serve_accepted(router, incoming.boxed(), tls, stop).await;
     }

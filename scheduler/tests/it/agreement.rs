@@ -382,8 +382,8 @@ impl Planned {
         lines.filter(|o| o.purpose == Use::Tooling && o.phase == Phase::Planned).count()
     }
 
-    fn happen(&mut self) {
-        self.world.happen();
+    fn apply_random_event(&mut self) {
+        self.world.apply_random_event();
         self.pool.catch_up(&self.world.state);
     }
 }
@@ -426,7 +426,7 @@ fn what_is_quoted_can_be_booked_and_what_is_displaced_is_placed() {
         for _ in 0..60 {
             match planned.world.rng.within(0, 9) {
                 0..=4 => planned.book(),
-                _ => planned.happen(),
+                _ => planned.apply_random_event(),
             }
             if planned.world.rng.chance(70) {
                 planned.repair();
@@ -453,7 +453,7 @@ fn an_optimised_plan_is_accepted_and_costs_what_the_solver_says() {
         for round in 1..=40 {
             match planned.world.rng.within(0, 9) {
                 0..=5 => planned.book(),
-                _ => planned.happen(),
+                _ => planned.apply_random_event(),
             }
             if planned.world.rng.chance(50) {
                 planned.repair();
@@ -481,7 +481,7 @@ fn most_of_a_saving_survives_bookings_that_arrive_during_the_search() {
     for seed in seeds() {
         let (mut planned, mut optimiser) = (Planned::new(seed), Optimiser::default());
         for _ in 0..3 {
-            planned.happen();
+            planned.apply_random_event();
             planned.repair();
             (0..8).for_each(|_| planned.book());
             planned.apply(Command::Tick).unwrap();
@@ -524,7 +524,7 @@ fn sub_lots_rush_orders_and_amendments_keep_every_rule() {
                 0..=2 => planned.book(),
                 3..=5 => planned.arrange(),
                 6 => planned.amend(),
-                _ => planned.happen(),
+                _ => planned.apply_random_event(),
             }
             planned.repair();
         }
@@ -609,7 +609,7 @@ fn plans_are_accepted_under_the_fulfilment_rules() {
                 let act = Act { text: "why".into(), ..Act::new(todo.lot, action, todo.subject) };
                 let _ = planned.apply(Command::Fulfil(Fulfil::Act(act, Layout::default()).into()));
             }
-            planned.happen();
+            planned.apply_random_event();
             planned.apply(Command::Tick).unwrap();
             planned.repair();
             if round % 12 == 0 {
@@ -668,7 +668,7 @@ fn plans_go_around_hourly_slots() {
             }
             planned.book();
             planned.arrange();
-            planned.happen();
+            planned.apply_random_event();
             planned.apply(Command::Tick).unwrap();
             planned.repair();
             if round % 6 == 0 {

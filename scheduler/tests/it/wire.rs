@@ -90,7 +90,7 @@ pub fn assert_replays(world: &World) {
 /// A random step of a world, bookings among them.
 fn live(world: &mut World) {
     if world.rng.chance(50) {
-        return world.happen();
+        return world.apply_random_event();
     }
     let (order, terms) = (world.order(), world.terms());
     let pool = millpool_scheduler::planner::pool::Pool::build(&world.state, world.now);

@@ -332,8 +332,9 @@ impl World {
         (state, outcome)
     }
 
-    /// Something happens: time passes, a plant reports, an offer comes or goes, a booking is cancelled.
-    pub fn happen(&mut self) {
+    /// One random event: time passes, a plant reports, an offer comes or goes, a booking is
+    /// cancelled.
+    pub fn apply_random_event(&mut self) {
         match self.rng.within(0, 9) {
             0..=2 => {
                 self.now += self.rng.within(1, 3 * HOUR);

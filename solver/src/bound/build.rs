@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::changeovers::{Changeovers, Groups, members};
-use super::network::{Edge, Lane, Network, Slot, Track, order_by};
+use super::network::{Edge, Lane, MachineGraph, Network, Slot, order_by};
 use crate::model::{Calendar, Instance, Job, Mode, Op, Tick, Window, tails, windows};
 
 /// Limit on slots, of about 100 bytes each.
@@ -19,19 +19,19 @@ const CELLS_PER_OP_MIN: f64 = 4.0;
 pub(super) fn network(instance: &Instance, cell: Tick, stop: &dyn Fn() -> bool) -> Option<Network> {
     u32::try_from(instance.horizon).ok()?;
     let grids = instance.shop.machines.iter().map(|m| Grid::new(&m.calendar, cell)).collect();
-    let network = Network { cell, tracks: empty_tracks(instance, cell), ..Network::default() };
+    let network = Network { cell, graphs: empty_graphs(instance, cell), ..Network::default() };
     let mut builder = Builder { instance, network, grids };
     for job in &instance.jobs {
         (!stop()).then(|| builder.add_job(job))??;
     }
-    for track in &mut builder.network.tracks {
+    for graph in &mut builder.network.graphs {
         (!stop()).then_some(())?;
-        let groups = track.changeovers.groups;
-        let order = order_by(&track.edges, |e| {
+        let groups = graph.changeovers.groups;
+        let order = order_by(&graph.edges, |e| {
             2 * (usize::from(e.from) * groups + usize::from(e.group)) + usize::from(e.follows >> e.group & 1)
         });
-        track.edges = order.into_iter().map(|i| track.edges[i as usize]).collect();
-        track.by_end = order_by(&track.edges, |edge| edge.to.into());
+        graph.edges = order.into_iter().map(|i| graph.edges[i as usize]).collect();
+        graph.by_end = order_by(&graph.edges, |edge| edge.to.into());
     }
     Some(builder.network)
 }
@@ -68,7 +68,7 @@ pub(crate) fn cell_length(instance: &Instance, slots: usize, stop: &dyn Fn() -> 
         .filter(|&cell| cell == 1 || cell as f64 * CELLS_PER_OP_MIN <= work / modes)
 }
 
-fn empty_tracks(instance: &Instance, cell: Tick) -> Vec<Track> {
+fn empty_graphs(instance: &Instance, cell: Tick) -> Vec<MachineGraph> {
     let mut families = vec![(BTreeSet::new(), BTreeSet::new()); instance.shop.machines.len()];
     for job in &instance.jobs {
         for op in &job.ops {
@@ -81,13 +81,13 @@ fn empty_tracks(instance: &Instance, cell: Tick) -> Vec<Track> {
             }
         }
     }
-    let track = |(m, (used, hidden))| Track {
+    let graph = |(m, (used, hidden))| MachineGraph {
         changeovers: Changeovers::new(&instance.shop, m, &used, &hidden),
         ops: 0,
         edges: Vec::new(),
         by_end: Vec::new(),
     };
-    families.into_iter().enumerate().map(track).collect()
+    families.into_iter().enumerate().map(graph).collect()
 }
 
 /// A machine's open time in cells. Each window starts a new cell.
@@ -126,7 +126,7 @@ impl Builder<'_> {
             let first_lane = self.network.lanes.len();
             for (i, mode) in op.modes.iter().enumerate() {
                 let Some(window) = windows[k][i] else { continue };
-                let changeovers = &self.network.tracks[mode.machine].changeovers;
+                let changeovers = &self.network.graphs[mode.machine].changeovers;
                 let group = changeovers.group(Some(op.family));
                 let (all, free) = (changeovers.within(Tick::MAX, group), changeovers.within(0, group));
                 // With a lane of its own for starts after a changeover, the job sees that the part must be there earlier.
@@ -145,7 +145,7 @@ impl Builder<'_> {
                         slots,
                     }));
                 }
-                self.network.tracks[mode.machine].ops += 1;
+                self.network.graphs[mode.machine].ops += 1;
             }
             self.network.ops.push(first_lane..self.network.lanes.len());
         }
@@ -156,8 +156,8 @@ impl Builder<'_> {
     /// Adds the slots in which the operation follows one of these groups. `None` past a size limit.
     fn add_slots(&mut self, op: &Op, mode: &Mode, span: Window, follows: Groups) -> Option<()> {
         let grid @ &Grid { calendar, cell, .. } = &self.grids[mode.machine];
-        let (track, slots) = (&mut self.network.tracks[mode.machine], &mut self.network.slots);
-        let changeovers = &track.changeovers;
+        let (graph, slots) = (&mut self.network.graphs[mode.machine], &mut self.network.slots);
+        let changeovers = &graph.changeovers;
         let group = changeovers.group(Some(op.family));
         let Some(setup) = members(follows).map(|f| changeovers.own_ticks(f, group)).min() else {
             return Some(());
@@ -186,9 +186,9 @@ impl Builder<'_> {
                 let latest = (start - (start - open) % cell + cell - 1).min(last);
                 if has_edge {
                     let fits_any = lead(latest) >= changeovers.longest;
-                    track.edges.push(Edge {
+                    graph.edges.push(Edge {
                         slot: slots.len() as u32,
-                        op: track.ops,
+                        op: graph.ops,
                         from: grid.cell_of(w, start)?,
                         to: grid
                             .cell_of(if end <= close { w } else { calendar.window_from(end - 1) }, end)?,

@@ -76,7 +76,7 @@ impl Dual {
             // With a promised job that fits nowhere there is no plan, and any bound is valid.
             value -= if is_feasible(total) { total.into() } else { 0 };
         }
-        for m in 0..self.network.tracks.len() {
+        for m in 0..self.network.graphs.len() {
             (!stop()).then_some(())?;
             let total = machines.forward(problem, m);
             if with_regrets {

@@ -5,7 +5,7 @@
 
 use super::changeovers::{GROUPS_MAX, members};
 use super::job::Subproblem;
-use super::network::{Edge, Track};
+use super::network::{Edge, MachineGraph};
 use super::semiring::{INFEASIBLE, Score, Semiring, is_feasible};
 
 /// The paths that have one group at their open end, from which those with a given operation there can be left out.
@@ -53,8 +53,8 @@ pub(super) struct MachinePaths {
     changes: [[(usize, Score); GROUPS_MAX]; GROUPS_MAX],
 }
 
-fn cells(track: &Track) -> usize {
-    track.by_end.last().map_or(0, |&edge| usize::from(track.edges[edge as usize].to)) + 1
+fn cells(graph: &MachineGraph) -> usize {
+    graph.by_end.last().map_or(0, |&edge| usize::from(graph.edges[edge as usize].to)) + 1
 }
 
 /// Edges that share their changeovers.
@@ -63,28 +63,28 @@ fn alike(a: &Edge, b: &Edge) -> bool {
 }
 
 impl MachinePaths {
-    fn reset(&mut self, track: &Track) -> [Frontier; GROUPS_MAX] {
+    fn reset(&mut self, graph: &MachineGraph) -> [Frontier; GROUPS_MAX] {
         self.by_op.clear();
-        self.by_op.resize(track.ops as usize + 1, INFEASIBLE);
-        [Frontier { all: INFEASIBLE, leader: track.ops as usize, others: INFEASIBLE }; GROUPS_MAX]
+        self.by_op.resize(graph.ops as usize + 1, INFEASIBLE);
+        [Frontier { all: INFEASIBLE, leader: graph.ops as usize, others: INFEASIBLE }; GROUPS_MAX]
     }
 
     /// The score of all paths of machine `m`.
     pub(super) fn forward<S: Semiring>(&mut self, problem: Subproblem<'_, S>, m: usize) -> Score {
         let Subproblem { semiring, network, multipliers, .. } = problem;
-        let track @ Track { changeovers, edges, by_end, .. } = &network.tracks[m];
+        let graph @ MachineGraph { changeovers, edges, by_end, .. } = &network.graphs[m];
         let groups = changeovers.groups;
         for (g, f) in (0..groups).flat_map(|g| (0..groups).map(move |f| (g, f))) {
             let ticks = changeovers.ticks(f, g);
             self.changes[g][f] =
                 ((ticks / network.cell) as usize, -semiring.score(ticks as f64 * changeovers.rate as f64));
         }
-        let mut frontiers = self.reset(track);
+        let mut frontiers = self.reset(graph);
         frontiers[changeovers.initial].all = 0;
         self.until.clear();
         self.through.clear();
         let mut ending = by_end.iter().map(|&i| i as usize).peekable();
-        for cell in 0..cells(track) {
+        for cell in 0..cells(graph) {
             while let Some(i) = ending.next_if(|&i| usize::from(edges[i].to) == cell) {
                 let edge = &edges[i];
                 frontiers[usize::from(edge.group)].add(
@@ -126,9 +126,9 @@ impl MachinePaths {
         regrets: &mut [f32],
     ) {
         let Subproblem { semiring, network, multipliers, .. } = problem;
-        let track @ Track { changeovers, edges, by_end, .. } = &network.tracks[m];
+        let graph @ MachineGraph { changeovers, edges, by_end, .. } = &network.graphs[m];
         let (groups, fen) = (changeovers.groups, semiring.scale().recip() as f32);
-        let mut frontiers = self.reset(track);
+        let mut frontiers = self.reset(graph);
         // By group: the paths that stop, or go on with a changeover.
         let mut leaving = [0; GROUPS_MAX];
         self.onward.clear();
@@ -136,7 +136,7 @@ impl MachinePaths {
         self.after.resize(edges.len(), 0);
         let mut ending = by_end.iter().rev().map(|&i| i as usize).peekable();
         let mut left = edges.len();
-        for cell in (0..cells(track)).rev() {
+        for cell in (0..cells(graph)).rev() {
             let starting =
                 edges[..left].iter().rev().take_while(|edge| usize::from(edge.from) == cell).count();
             left -= starting;

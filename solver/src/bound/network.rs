@@ -46,7 +46,7 @@ pub(super) struct Edge {
 
 /// One machine's part of the network.
 #[derive(Clone, Debug)]
-pub(super) struct Track {
+pub(super) struct MachineGraph {
     pub(super) changeovers: Changeovers,
     pub(super) ops: u32,
     /// Sorted by first cell, group and `follows`.
@@ -65,7 +65,7 @@ pub(super) struct Network {
     pub(super) ops: Vec<Range<usize>>,
     pub(super) lanes: Vec<Lane>,
     pub(super) slots: Vec<Slot>,
-    pub(super) tracks: Vec<Track>,
+    pub(super) graphs: Vec<MachineGraph>,
 }
 
 impl Network {
@@ -95,11 +95,11 @@ impl Network {
             }
             ops.push(first..lanes.len());
         }
-        let track = |track: &Track| {
-            let edges = track.edges.iter().map(|edge| Edge { slot: index[edge.slot as usize], ..*edge });
+        let graph = |graph: &MachineGraph| {
+            let edges = graph.edges.iter().map(|edge| Edge { slot: index[edge.slot as usize], ..*edge });
             let edges: Vec<Edge> = edges.filter(|edge| edge.slot != u32::MAX).collect();
             let by_end = order_by(&edges, |edge| edge.to.into());
-            Track { changeovers: track.changeovers.clone(), ops: track.ops, edges, by_end }
+            MachineGraph { changeovers: graph.changeovers.clone(), ops: graph.ops, edges, by_end }
         };
         Network {
             cell: self.cell,
@@ -107,7 +107,7 @@ impl Network {
             ops,
             lanes,
             slots: kept.iter().map(|&slot| self.slots[slot as usize]).collect(),
-            tracks: self.tracks.iter().map(track).collect(),
+            graphs: self.graphs.iter().map(graph).collect(),
         }
     }
 }

@@ -15,19 +15,19 @@ const PRUNING_TRIALS: u64 = 16;
 
 /// The kinds of remedy that a rescue may add.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Means {
+pub(super) enum AllowedRemedies {
     Shifts,
     Purchases,
     Both,
 }
 
 impl Simulator<'_> {
-    /// Puts one late job after another on time, each by the cheapest means found.
+    /// Puts one late job after another on time, each by the cheapest remedies found.
     pub(super) fn rescue_each(&self, mut outcome: Outcome, stint: &mut Stint) -> Outcome {
         for job in outcome.late_jobs.clone() {
             if outcome.late_jobs.contains(&job) {
-                let rescues = [Means::Purchases, Means::Shifts]
-                    .map(|means| self.rescue(&outcome, &[job], means, stint));
+                let rescues = [AllowedRemedies::Purchases, AllowedRemedies::Shifts]
+                    .map(|allowed| self.rescue(&outcome, &[job], allowed, stint));
                 outcome = rescues.into_iter().flatten().min_by_key(Outcome::rank).unwrap_or(outcome);
             }
         }
@@ -39,10 +39,10 @@ impl Simulator<'_> {
         &self,
         from: &Outcome,
         jobs: &[usize],
-        means: Means,
+        allowed: AllowedRemedies,
         stint: &mut Stint,
     ) -> Option<Outcome> {
-        let added = &self.helpers(jobs, means) - &from.choice;
+        let added = &self.helpers(jobs, allowed) - &from.choice;
         let mut rescued = self.with_added(from, jobs, &added, stint)?;
 
         if added.len() > FEW_CANDIDATES {
@@ -90,7 +90,7 @@ impl Simulator<'_> {
     }
 
     /// The remedies that come before the jobs are due, and work on them or on what they wait for.
-    pub(super) fn helpers(&self, late: &[usize], means: Means) -> Choice {
+    pub(super) fn helpers(&self, late: &[usize], allowed: AllowedRemedies) -> Choice {
         let instance = &self.problem.instance;
         let due = late.iter().map(|&job| instance.jobs[job].due).max().unwrap_or(0);
         let is_needed = self.needed_by(late);
@@ -104,12 +104,12 @@ impl Simulator<'_> {
 
         let helpers = self.remedies.iter().enumerate().filter(|(_, remedy)| match remedy.supply {
             Supply::Shift { machine, from, until } => {
-                means != Means::Purchases && from < due && until > needed_from[machine]
+                allowed != AllowedRemedies::Purchases && from < due && until > needed_from[machine]
             }
             Supply::Jobs { ref jobs, arrives } => {
                 let is_late_anyway =
                     jobs.iter().any(|job| late.contains(job) && instance.jobs[*job].tardiness(arrives) > 0);
-                means != Means::Shifts
+                allowed != AllowedRemedies::Shifts
                     && arrives <= due
                     && !is_late_anyway
                     && jobs.iter().any(|&job| is_needed[job])

@@ -2,7 +2,7 @@
 
 use super::CatchUp;
 use super::choose::Terms;
-use super::rescue::Means;
+use super::rescue::AllowedRemedies;
 use super::simulator::{Choice, Outcome, Simulator};
 use crate::model::{Fen, Tick};
 use crate::solve::SolveError;
@@ -124,8 +124,8 @@ impl Stages<'_> {
         let Stages { simulator, base, outcomes, .. } = self;
         let stint = &mut simulator.allowance(RESCUE_SHARE);
         for jobs in [&base.late_jobs[..]].into_iter().chain(base.late_jobs.chunks(1)) {
-            for means in [Means::Shifts, Means::Purchases] {
-                outcomes.extend(simulator.rescue(base, jobs, means, stint));
+            for allowed in [AllowedRemedies::Shifts, AllowedRemedies::Purchases] {
+                outcomes.extend(simulator.rescue(base, jobs, allowed, stint));
             }
         }
     }
@@ -136,9 +136,9 @@ impl Stages<'_> {
         let all: Vec<usize> = (0..simulator.problem.instance.jobs.len()).collect();
         let stint = &mut simulator.allowance(RESCUE_SHARE);
         for jobs in [outcome.late_jobs.clone(), all] {
-            for means in [Means::Purchases, Means::Shifts, Means::Both] {
+            for allowed in [AllowedRemedies::Purchases, AllowedRemedies::Shifts, AllowedRemedies::Both] {
                 if !outcome.late_jobs.is_empty() {
-                    outcome = simulator.rescue(&outcome, &jobs, means, stint).unwrap_or(outcome);
+                    outcome = simulator.rescue(&outcome, &jobs, allowed, stint).unwrap_or(outcome);
                 }
             }
         }

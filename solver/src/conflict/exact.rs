@@ -105,17 +105,18 @@ impl<'a> Enumeration<'a> {
         }
         // Of jobs that are alike it is all the same which begins first.
         let begun = |j: &usize| self.twins[*j].is_none_or(|twin| self.parts[twin].done > 0);
-        let mut ways: Vec<Way> = open.into_iter().filter(begun).flat_map(|j| self.ways(j)).collect();
+        let mut branches: Vec<Branch> =
+            open.into_iter().filter(begun).flat_map(|j| self.branches(j)).collect();
         // Who ends first leaves most behind.
-        ways.sort_by_key(|way| (way.end, way.job));
-        for way in ways {
-            let before = (self.parts[way.job], self.lines[way.machine]);
-            self.take(&way);
+        branches.sort_by_key(|branch| (branch.end, branch.job));
+        for branch in branches {
+            let before = (self.parts[branch.job], self.lines[branch.machine]);
+            self.take(&branch);
             if self.append() {
                 return true;
             }
-            (self.parts[way.job], self.lines[way.machine]) = before;
-            self.places[way.job].pop();
+            (self.parts[branch.job], self.lines[branch.machine]) = before;
+            self.places[branch.job].pop();
         }
         false
     }
@@ -141,26 +142,27 @@ impl<'a> Enumeration<'a> {
             .max(self.lines[mode.machine].free)
     }
 
-    fn take(&mut self, way: &Way) {
-        let op = &self.instance.jobs[way.job].ops[self.parts[way.job].done];
-        let plant = Some(self.instance.shop.machines[way.machine].plant);
-        let line = &mut self.lines[way.machine];
-        line.free = way.end;
+    fn take(&mut self, branch: &Branch) {
+        let op = &self.instance.jobs[branch.job].ops[self.parts[branch.job].done];
+        let plant = Some(self.instance.shop.machines[branch.machine].plant);
+        let line = &mut self.lines[branch.machine];
+        line.free = branch.end;
         // Without memory any family will do, and partial plans compare; with none the next changeover would be free.
-        let matrix = &self.instance.shop.setups[self.instance.shop.machines[way.machine].setup];
+        let matrix = &self.instance.shop.setups[self.instance.shop.machines[branch.machine].setup];
         line.family = Some(if matrix.is_sequence_dependent() { op.family } else { 0 });
-        let done = self.parts[way.job].done + 1;
-        self.parts[way.job] = Part { done, ready: way.end, plant, charge: way.charge };
-        self.places[way.job].push(Fixed { machine: way.machine, start: way.start });
+        let done = self.parts[branch.job].done + 1;
+        self.parts[branch.job] = Part { done, ready: branch.end, plant, charge: branch.charge };
+        self.places[branch.job].push(Fixed { machine: branch.machine, start: branch.start });
     }
 
     /// The ways to append a job's next operation that leave it a chance.
-    fn ways(&self, j: usize) -> impl Iterator<Item = Way> + '_ {
+    fn branches(&self, j: usize) -> impl Iterator<Item = Branch> + '_ {
         let modes = &self.instance.jobs[j].ops[self.parts[j].done].modes;
-        (0..modes.len()).filter_map(move |i| self.way(j, &modes[i], self.windows[j][self.parts[j].done][i]?))
+        (0..modes.len())
+            .filter_map(move |i| self.branch(j, &modes[i], self.windows[j][self.parts[j].done][i]?))
     }
 
-    fn way(&self, j: usize, mode: &Mode, window: Window) -> Option<Way> {
+    fn branch(&self, j: usize, mode: &Mode, window: Window) -> Option<Branch> {
         let (job, shop, part) = (&self.instance.jobs[j], &self.instance.shop, self.parts[j]);
         let (op, line) = (&job.ops[part.done], self.lines[mode.machine]);
         let there = shop.machines[mode.machine].plant;
@@ -177,7 +179,7 @@ impl<'a> Enumeration<'a> {
             Some(fixed) if from > fixed.start => return None,
             Some(fixed) => (fixed.start, calendar.finish(fixed.start, work, op.pause(mode))?),
         };
-        (end <= window.latest_end).then_some(Way { job: j, machine: mode.machine, start, end, charge })
+        (end <= window.latest_end).then_some(Branch { job: j, machine: mode.machine, start, end, charge })
     }
 
     /// Whether another partial plan of the same kind was in nothing worse, and failed; remembers this one.
@@ -207,7 +209,7 @@ fn twin(instance: &Instance, j: usize) -> Option<usize> {
 }
 
 /// One way to append an operation.
-struct Way {
+struct Branch {
     job: usize,
     machine: usize,
     start: Tick,

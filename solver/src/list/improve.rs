@@ -297,7 +297,7 @@ impl<'a> Improver<'a> {
                 break;
             }
             let machine = home.steps[o].machine;
-            if sequences.try_follow(o, machine, previous[machine], worth) {
+            if sequences.try_place_after(o, machine, previous[machine], worth) {
                 previous[machine] = Some(o);
             }
         }

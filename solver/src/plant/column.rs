@@ -1,14 +1,14 @@
 //! Columns: the schedule of one tree, with its cost and its load on the rows.
 
 use super::forest::Tree;
-use super::model::{Model, Way};
+use super::model::{Alternative, Model};
 use crate::model::{Step, Tick};
 
 /// Where a column puts an operation.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Visit {
     /// `None` if its job is bought.
-    pub(super) way: Option<u32>,
+    pub(super) alternative: Option<u32>,
     pub(super) start: Tick,
     pub(super) end: Tick,
 }
@@ -37,8 +37,8 @@ impl Column {
         let mut column = Column::default();
         for (node, visit) in tree.iter().zip(&visits) {
             column.cost += model.lateness(node, visit.end);
-            if let Some(way) = visit.way {
-                column.add_work(model, &model.ways[node.op][way as usize], visit.start);
+            if let Some(alternative) = visit.alternative {
+                column.add_work(model, &model.alternatives[node.op][alternative as usize], visit.start);
             }
         }
 
@@ -56,21 +56,21 @@ impl Column {
     pub(super) fn of_plan(model: &Model<'_>, tree: &Tree, plan: &[Step]) -> Column {
         let visits = tree.iter().map(|node| {
             let Step { machine, start, end, .. } = plan[node.op];
-            Visit { way: Some(model.way_on(node.op, machine) as u32), start, end }
+            Visit { alternative: Some(model.alternative_on(node.op, machine) as u32), start, end }
         });
         Column { weight: 1.0, ..Column::new(model, tree, visits.collect()) }
     }
 
-    fn add_work(&mut self, model: &Model<'_>, way: &Way, start: Tick) {
-        let lane = model.lane(way);
+    fn add_work(&mut self, model: &Model<'_>, alternative: &Alternative, start: Tick) {
+        let lane = model.lane(alternative);
         let position = lane.calendar.open_until(start);
-        self.cost += way.cost;
+        self.cost += alternative.cost;
 
-        for (bucket, ticks) in lane.spread(position, way.work) {
+        for (bucket, ticks) in lane.spread(position, alternative.work) {
             self.loads.extend(lane.rows.iter().map(|row| Load { row: row + bucket, ticks: ticks as f64 }));
         }
-        for row in &way.setter_rows {
-            self.loads.push(Load { row: row + lane.bucket_at(position), ticks: way.setup as f64 });
+        for row in &alternative.setter_rows {
+            self.loads.push(Load { row: row + lane.bucket_at(position), ticks: alternative.setup as f64 });
         }
     }
 

@@ -52,7 +52,7 @@ impl<'a> Master<'a> {
             rows.add(&column.loads, column.weight);
         }
 
-        let work = model.setting.mean_duration * model.ways.len().max(1) as f64;
+        let work = model.setting.mean_duration * model.alternatives.len().max(1) as f64;
         Master {
             model,
             blocks,
@@ -171,9 +171,9 @@ impl<'a> Master<'a> {
         }
     }
 
-    /// The effort of pricing all trees: the ways times the buckets.
+    /// The effort of pricing all trees: the alternatives times the buckets.
     pub(crate) fn cells(&self) -> usize {
-        self.model.ways.iter().map(Vec::len).sum::<usize>() * self.model.capacity.grid.len()
+        self.model.alternatives.iter().map(Vec::len).sum::<usize>() * self.model.capacity.grid.len()
     }
 
     /// The nonzero coefficients of the capacity rows.
@@ -193,7 +193,7 @@ impl<'a> Master<'a> {
 
         let prices = &self.rows.steady_prices();
         let mut scheduled = self.timer.share();
-        let share_per_op = (until - scheduled) / model.ways.len() as f64;
+        let share_per_op = (until - scheduled) / model.alternatives.len() as f64;
         let mut steps = steps_max;
         let mut paid = 0.0;
         for (tree, columns) in model.trees.iter().zip(&self.blocks) {

@@ -4,9 +4,10 @@
 //! schedules one tree alone. The LP mixes each tree's columns so that `groups` of machines and resources keep
 //! their `capacity` in each bucket of a `grid`.
 //!
-//! `pricing` finds a tree's cheapest column, with one `sweep` for each way to run an operation. The `master`
-//! weighs the columns by a first-order method, and `program` solves the same model in HiGHS. `offers` adds
-//! `overtime` and purchases. The solution gives `targets` for dispatch, and its prices give a lower bound.
+//! `pricing` finds a tree's cheapest column, with one `sweep` for each alternative of an operation.
+//! The `master` weighs the columns by a first-order method, and `program` solves the same model in
+//! HiGHS. `offers` adds `overtime` and purchases. The solution gives `targets` for dispatch, and
+//! its prices give a lower bound.
 
 mod capacity;
 mod column;

@@ -1,4 +1,4 @@
-//! What the LP knows of a problem: its trees, its rows, and the ways to run each operation.
+//! What the LP knows of a problem: its trees, its rows, and the alternatives of each operation.
 
 use super::capacity::{Capacity, Lane, Pace};
 use super::forest::{Node, Tree, forest};
@@ -11,7 +11,7 @@ use crate::model::{During, Pause, Step, Tick};
 
 /// An operation on one group of machines.
 #[derive(Clone)]
-pub(super) struct Way {
+pub(super) struct Alternative {
     pub(super) lane: usize,
     pub(super) earliest: Tick,
     pub(super) setup: Tick,
@@ -34,7 +34,7 @@ pub(crate) struct Model<'a> {
     pub(super) capacity: Capacity<'a>,
     pub(super) trees: Vec<Tree>,
     /// By operation.
-    pub(super) ways: Vec<Vec<Way>>,
+    pub(super) alternatives: Vec<Vec<Alternative>>,
     pub(super) setups: Setups,
 }
 
@@ -50,18 +50,19 @@ impl<'a> Model<'a> {
     ) -> Model<'a> {
         let shop = &setting.instance.shop;
         let capacity = Capacity::new(shop, groups, Grid::new(shop, plan, buckets));
-        let mut model = Model { setting, chains, capacity, trees: forest(setting), ways: Vec::new(), setups };
+        let mut model =
+            Model { setting, chains, capacity, trees: forest(setting), alternatives: Vec::new(), setups };
 
         let times = SetupTimes::new(setting, plan, setups);
         for (o, op) in setting.ops.iter().enumerate() {
-            let ways = groups.of_op(op).map(|group| model.way(o, group, &times)).collect();
-            model.ways.push(ways);
+            let alternatives = groups.of_op(op).map(|group| model.alternative(o, group, &times)).collect();
+            model.alternatives.push(alternatives);
         }
         model
     }
 
-    /// Where the group's machines differ, the way takes the most favourable value.
-    fn way(&mut self, o: usize, group: usize, times: &SetupTimes<'_>) -> Way {
+    /// Where the group's machines differ, the alternative takes the most favourable value.
+    fn alternative(&mut self, o: usize, group: usize, times: &SetupTimes<'_>) -> Alternative {
         let Setting { instance, dag, ops, .. } = self.setting;
         let shop = &instance.shop;
         let op = ops[o];
@@ -81,7 +82,7 @@ impl<'a> Model<'a> {
         let work = setup + mode.duration;
         let received = dag.vertices[o].overlap;
         let handed_on = dag.vertices.get(o + 1).and_then(|next| next.overlap);
-        Way {
+        Alternative {
             lane: self.capacity.lane(group, if work > 0 { op.needs } else { 0 }, Pace::Regular),
             earliest: mode.earliest.max(instance.jobs[dag.vertices[o].job].release),
             setup,
@@ -96,14 +97,17 @@ impl<'a> Model<'a> {
         }
     }
 
-    pub(super) fn lane(&self, way: &Way) -> &Lane {
-        &self.capacity.lanes[way.lane]
+    pub(super) fn lane(&self, alternative: &Alternative) -> &Lane {
+        &self.capacity.lanes[alternative.lane]
     }
 
-    /// The index of an operation's way on one of its machines.
-    pub(super) fn way_on(&self, o: usize, machine: usize) -> usize {
+    /// The index of an operation's alternative on one of its machines.
+    pub(super) fn alternative_on(&self, o: usize, machine: usize) -> usize {
         let group = self.capacity.groups.of_machine[machine];
-        self.ways[o].iter().position(|way| self.lane(way).group == group).expect("each mode has a way")
+        self.alternatives[o]
+            .iter()
+            .position(|alternative| self.lane(alternative).group == group)
+            .expect("each mode has a way")
     }
 
     /// The cost of lateness if a node ends at `end`.

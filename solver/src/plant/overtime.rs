@@ -1,11 +1,11 @@
 //! Extra shifts in the LP. A shift adds capacity, and it lets one machine's work proceed sooner.
 //!
-//! For the latter, operations get a second way, whose calendar has all of the group's extra shifts. Work in that
-//! way needs the next of those shifts to be taken.
+//! For the latter, operations get a second alternative, whose calendar has all of the group's extra
+//! shifts. Work in that alternative needs the next of those shifts to be taken.
 
 use super::capacity::Pace;
 use super::column::Load;
-use super::model::{Model, Way};
+use super::model::{Alternative, Model};
 use super::supply::{Offer, Supply};
 use crate::model::{Calendar, Tick};
 
@@ -23,11 +23,14 @@ impl Model<'_> {
             self.capacity.add_overtime(group, Calendar::covering(shifts.into_iter()));
         }
 
-        for (ways, op) in self.ways.iter_mut().zip(&self.setting.ops) {
-            for regular in ways.clone() {
+        for (alternatives, op) in self.alternatives.iter_mut().zip(&self.setting.ops) {
+            for regular in alternatives.clone() {
                 let group = self.capacity.lanes[regular.lane].group;
                 if self.capacity.overtime.contains_key(&group) {
-                    ways.push(Way { lane: self.capacity.lane(group, op.needs, Pace::Overtime), ..regular });
+                    alternatives.push(Alternative {
+                        lane: self.capacity.lane(group, op.needs, Pace::Overtime),
+                        ..regular
+                    });
                 }
             }
         }

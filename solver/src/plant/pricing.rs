@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use super::column::{Column, Visit};
 use super::forest::{Child, Node, Tree};
-use super::model::{Model, Way};
+use super::model::{Alternative, Model};
 use super::sweep::{Inputs, Label, Saving, Sweep};
 use crate::model::Tick;
 
@@ -58,7 +58,8 @@ impl<'a> Pricer<'a> {
             }
         }
 
-        let visits = chosen.iter().map(|&Label { way, start, end, .. }| Visit { way, start, end });
+        let visits =
+            chosen.iter().map(|&Label { alternative, start, end, .. }| Visit { alternative, start, end });
         Some(Column::new(self.model, tree, visits.collect()))
     }
 
@@ -82,9 +83,15 @@ impl<'a> Pricer<'a> {
             self.candidates.clear();
             match request.deliveries.iter().find(|delivery| delivery.job == node.job) {
                 Some(&Delivery { arrives: end, .. }) => {
-                    self.candidates.push(Label { start: end, end, first_batch: end, cost: below, way: None });
+                    self.candidates.push(Label {
+                        start: end,
+                        end,
+                        first_batch: end,
+                        cost: below,
+                        alternative: None,
+                    });
                 }
-                None => self.sweep_ways(request, node, below, stride),
+                None => self.sweep_alternatives(request, node, below, stride),
             }
 
             let first = self.labels.len();
@@ -107,7 +114,7 @@ impl<'a> Pricer<'a> {
         self.labels[self.fronts[node].end - 1]
     }
 
-    fn sweep_ways(&mut self, request: &Request<'_>, node: &Node, below: f64, stride: Option<Tick>) {
+    fn sweep_alternatives(&mut self, request: &Request<'_>, node: &Node, below: f64, stride: Option<Tick>) {
         let model = self.model;
         let Request { prices, cutoff, .. } = *request;
         let mut earliest = 0;
@@ -120,13 +127,21 @@ impl<'a> Pricer<'a> {
             }
         }
 
-        let ways = &model.ways[node.op];
-        for (way_index, way) in (0..).zip(ways) {
-            self.gather_inputs(node, way, earliest);
-            let sweep = Sweep { lane: model.lane(way), way, way_index, prices, latest_end, cutoff, stride };
+        let alternatives = &model.alternatives[node.op];
+        for (alternative_index, alternative) in (0..).zip(alternatives) {
+            self.gather_inputs(node, alternative, earliest);
+            let sweep = Sweep {
+                lane: model.lane(alternative),
+                alternative,
+                alternative_index,
+                prices,
+                latest_end,
+                cutoff,
+                stride,
+            };
             sweep.run(&self.inputs, &mut self.candidates);
         }
-        if ways.len() > 1 {
+        if alternatives.len() > 1 {
             self.candidates.sort_by_key(|label| label.end);
         }
     }
@@ -143,21 +158,21 @@ impl<'a> Pricer<'a> {
         job.due.saturating_add((late + 1.0) as Tick).min(instance.latest_end(job))
     }
 
-    fn gather_inputs(&mut self, node: &Node, way: &Way, earliest: Tick) {
+    fn gather_inputs(&mut self, node: &Node, alternative: &Alternative, earliest: Tick) {
         let model = self.model;
         let inputs = &mut self.inputs;
-        inputs.from = model.lane(way).calendar.open_until(earliest.max(way.earliest));
+        inputs.from = model.lane(alternative).calendar.open_until(earliest.max(alternative.earliest));
         inputs.dearest = 0.0;
         inputs.cheapest = 0.0;
         inputs.savings.clear();
 
         for child in &node.children {
             let front = &self.labels[self.fronts[child.node].clone()];
-            inputs.from = inputs.from.max(position_after(model, way, child, &front[0]));
+            inputs.from = inputs.from.max(position_after(model, alternative, child, &front[0]));
             inputs.dearest += front[0].cost;
             inputs.cheapest += front[front.len() - 1].cost;
             inputs.savings.extend(front.windows(2).map(|pair| Saving {
-                position: position_after(model, way, child, &pair[1]),
+                position: position_after(model, alternative, child, &pair[1]),
                 amount: pair[0].cost - pair[1].cost,
             }));
         }
@@ -220,13 +235,13 @@ impl<'a> Pricer<'a> {
 
     /// The child's cheapest label that is in time for its parent's.
     fn label_before(&self, parent: &Node, label: &Label, child: &Child) -> Label {
-        let Some(way) = label.way else { return self.cheapest(child.node) };
-        let way = &self.model.ways[parent.op][way as usize];
-        let position = self.model.lane(way).calendar.open_until(label.start);
+        let Some(alternative) = label.alternative else { return self.cheapest(child.node) };
+        let alternative = &self.model.alternatives[parent.op][alternative as usize];
+        let position = self.model.lane(alternative).calendar.open_until(label.start);
 
         let front = self.front(child.node);
         front[front[1..]
-            .partition_point(|earlier| position_after(self.model, way, child, earlier) <= position)]
+            .partition_point(|earlier| position_after(self.model, alternative, child, earlier) <= position)]
     }
 }
 
@@ -239,13 +254,13 @@ fn outlook(model: &Model<'_>, request: &Request<'_>, index: usize, label: &Label
     label.cost + model.lateness(&request.tree[0], label.end + request.tree[index].tail)
 }
 
-/// The first position at which a way can start after a child's label.
+/// The first position at which an alternative can start after a child's label.
 #[inline]
-fn position_after(model: &Model<'_>, way: &Way, child: &Child, label: &Label) -> Tick {
-    let calendar = &model.lane(way).calendar;
+fn position_after(model: &Model<'_>, alternative: &Alternative, child: &Child, label: &Label) -> Tick {
+    let calendar = &model.lane(alternative).calendar;
     let whole = calendar.open_until(label.end + child.lag);
     if child.overlaps {
-        calendar.open_until(label.first_batch + child.lag).max(whole - way.before_last_batch)
+        calendar.open_until(label.first_batch + child.lag).max(whole - alternative.before_last_batch)
     } else {
         whole
     }

@@ -2,7 +2,7 @@
 //! cheaper. Its price is linear between the positions at which its start or its end enters another bucket.
 
 use super::capacity::{ENDLESS, Lane};
-use super::model::Way;
+use super::model::Alternative;
 use crate::model::{Pause, TICK_MAX, Tick};
 
 /// Costs that differ by less than this are equal.
@@ -17,7 +17,7 @@ pub(super) struct Label {
     pub(super) first_batch: Tick,
     pub(super) cost: f64,
     /// `None` if its job is bought.
-    pub(super) way: Option<u32>,
+    pub(super) alternative: Option<u32>,
 }
 
 /// From this position on, what an operation waits for is cheaper by `amount`.
@@ -41,8 +41,8 @@ pub(super) struct Inputs {
 
 pub(super) struct Sweep<'a> {
     pub(super) lane: &'a Lane,
-    pub(super) way: &'a Way,
-    pub(super) way_index: u32,
+    pub(super) alternative: &'a Alternative,
+    pub(super) alternative_index: u32,
     pub(super) prices: &'a [f64],
     pub(super) latest_end: Tick,
     /// Labels that cost this much are of no use.
@@ -55,11 +55,11 @@ impl Sweep<'_> {
     /// Appends labels with rising ends and falling costs.
     pub(super) fn run(&self, inputs: &Inputs, labels: &mut Vec<Label>) {
         let calendar = &self.lane.calendar;
-        let last = calendar.open_until(self.latest_end) - self.way.work;
-        let floor = inputs.cheapest + self.way.cost;
+        let last = calendar.open_until(self.latest_end) - self.alternative.work;
+        let floor = inputs.cheapest + self.alternative.cost;
         let mut slide = Slide::new(self, inputs.from);
         let mut savings = inputs.savings.as_slice();
-        let mut base = inputs.dearest + self.way.cost;
+        let mut base = inputs.dearest + self.alternative.cost;
         let mut to_beat = self.cutoff;
         let mut window = 0;
 
@@ -86,10 +86,16 @@ impl Sweep<'_> {
                 let Some((start, end)) = self.times(slide.position, wanted, window) else { return };
                 if start == wanted {
                     let first_batch = self
-                        .way
+                        .alternative
                         .until_first_batch
                         .map_or(end, |work| self.finish(slide.position, start, work, window));
-                    labels.push(Label { start, end, first_batch, cost, way: Some(self.way_index) });
+                    labels.push(Label {
+                        start,
+                        end,
+                        first_batch,
+                        cost,
+                        alternative: Some(self.alternative_index),
+                    });
                     to_beat = cost - TOLERANCE;
                 } else {
                     next = calendar.open_until(start);
@@ -106,7 +112,7 @@ impl Sweep<'_> {
     /// The first start and end from the tick `wanted` on, which has this position and lies in this window.
     #[inline]
     fn times(&self, position: Tick, wanted: Tick, window: usize) -> Option<(Tick, Tick)> {
-        let Way { work, pause, .. } = *self.way;
+        let Alternative { work, pause, .. } = *self.alternative;
         let calendar = &self.lane.calendar;
         let end = self.finish(position, wanted, work, window);
         if end == wanted + work || pause == Pause::Anywhere && end <= calendar.next_teardown(wanted) {
@@ -137,8 +143,8 @@ struct Slide {
 
 impl Slide {
     fn new(sweep: &Sweep<'_>, position: Tick) -> Slide {
-        let Sweep { lane, way, prices, .. } = sweep;
-        let parts = lane.spread(position, way.work);
+        let Sweep { lane, alternative, prices, .. } = sweep;
+        let parts = lane.spread(position, alternative.work);
         let price = parts.map(|(bucket, ticks)| ticks as f64 * lane.price(prices, bucket)).sum();
         let bucket = lane.bucket_at(position);
 
@@ -166,17 +172,20 @@ impl Slide {
     }
 
     #[inline(always)]
-    fn enter_buckets(&mut self, &Sweep { lane, way, prices, .. }: &Sweep<'_>) {
+    fn enter_buckets(&mut self, &Sweep { lane, alternative, prices, .. }: &Sweep<'_>) {
         while lane.ends[self.start_bucket] <= self.position {
             self.start_bucket += 1;
         }
-        while lane.ends[self.end_bucket] <= self.position + way.work {
+        while lane.ends[self.end_bucket] <= self.position + alternative.work {
             self.end_bucket += 1;
         }
 
-        self.turn = lane.ends[self.start_bucket].min(lane.ends[self.end_bucket] - way.work);
+        self.turn = lane.ends[self.start_bucket].min(lane.ends[self.end_bucket] - alternative.work);
         self.slope = lane.price(prices, self.end_bucket) - lane.price(prices, self.start_bucket);
-        self.setter_price =
-            way.setter_rows.iter().map(|row| way.setup as f64 * prices[row + self.start_bucket]).sum();
+        self.setter_price = alternative
+            .setter_rows
+            .iter()
+            .map(|row| alternative.setup as f64 * prices[row + self.start_bucket])
+            .sum();
     }
 }

@@ -31,24 +31,25 @@ impl Master<'_> {
 
     fn target(&self, o: usize, node: usize, columns: &[Column], prices: &[f64]) -> Target {
         let model = self.model;
-        let ways = &model.ways[o];
+        let alternatives = &model.alternatives[o];
         let mut target = Target::default();
-        let mut shares = vec![0.0; ways.len()];
+        let mut shares = vec![0.0; alternatives.len()];
         for column in columns {
             let visit = column.visits[node];
             target.start += column.weight * visit.start as f64;
             target.end += column.weight * visit.end as f64;
-            if let Some(way) = visit.way {
-                shares[way as usize] += column.weight;
+            if let Some(alternative) = visit.alternative {
+                shares[alternative as usize] += column.weight;
             }
         }
 
-        if ways.len() > 1 {
+        if alternatives.len() > 1 {
             let bucket = model.capacity.grid.bucket_of(target.start as Tick);
             for mode in &model.setting.ops[o].modes {
-                let index = model.way_on(o, mode.machine);
-                let way = &ways[index];
-                let price = way.cost + way.work as f64 * model.lane(way).price(prices, bucket);
+                let index = model.alternative_on(o, mode.machine);
+                let alternative = &alternatives[index];
+                let price = alternative.cost
+                    + alternative.work as f64 * model.lane(alternative).price(prices, bucket);
                 target.modes.push(ModeAdvice { share: shares[index], price });
             }
         }

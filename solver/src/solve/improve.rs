@@ -122,7 +122,7 @@ impl Run<'_, '_> {
         while let Ok(finding) = self.findings.try_recv() {
             match finding {
                 Finding::Guide(_) if self.is_done() => {}
-                Finding::Guide(guide) => self.search.follow(guide, &|| self.timer.is_over()),
+                Finding::Guide(guide) => self.search.adopt_guide(guide, &|| self.timer.is_over()),
                 Finding::Milp(result) => self.apply(result),
             }
         }

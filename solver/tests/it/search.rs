@@ -179,7 +179,7 @@ fn a_guided_search_keeps_plans_valid() {
         let mut search = Search::new(State::empty(&instance), seed);
         let mut bound = Bound::new(&instance, 1, search.best_cost(), &|| false).unwrap();
         bound.cycle(&|_| Some(0.5), &|| false).unwrap();
-        search.follow(bound.guide(), &|| false);
+        search.adopt_guide(bound.guide(), &|| false);
         for i in 0..20 {
             search.advance(20, f64::from(i) / 20.0, &|| false);
             let priced = verify(&instance, &search.state.plan()).unwrap();

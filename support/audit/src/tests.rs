@@ -23,7 +23,7 @@ fn signed(origin: &str, records: &[u8], backups: &[(&str, usize)]) -> Signed {
     signed
 }
 
-fn follow(
+fn check_continuity(
     kept: &Signed,
     origin: &str,
     records: &[u8],
@@ -58,13 +58,17 @@ fn a_proof_holds_only_for_its_own_record_and_position() {
 #[test]
 fn an_altered_dropped_or_reordered_record_is_detected() {
     let kept = signed("a", b"12345", &[]);
-    assert_eq!(follow(&kept, "a", b"12345", &[]), Ok(Continuity::Extends));
-    assert_eq!(follow(&kept, "a", b"1234567", &[]), Ok(Continuity::Extends));
-    assert_eq!(follow(&signed("a", b"", &[]), "a", b"1", &[]), Ok(Continuity::Extends));
+    assert_eq!(check_continuity(&kept, "a", b"12345", &[]), Ok(Continuity::Extends));
+    assert_eq!(check_continuity(&kept, "a", b"1234567", &[]), Ok(Continuity::Extends));
+    assert_eq!(check_continuity(&signed("a", b"", &[]), "a", b"1", &[]), Ok(Continuity::Extends));
     for records in ["12x4567", "124567", "1324567", "1234x"] {
-        assert_eq!(follow(&kept, "a", records.as_bytes(), &[]), Err(Error::Rewritten(5)), "{records}");
+        assert_eq!(
+            check_continuity(&kept, "a", records.as_bytes(), &[]),
+            Err(Error::Rewritten(5)),
+            "{records}"
+        );
     }
-    assert_eq!(follow(&kept, "a", b"1234", &[]), Err(Error::Shorter { kept: 5, size: 4 }));
+    assert_eq!(check_continuity(&kept, "a", b"1234", &[]), Err(Error::Shorter { kept: 5, size: 4 }));
     let stranger = Signed::open(&Signer::from_seed(&[8; 32]).sign(&kept.checkpoint)).unwrap();
     assert_eq!(stranger.follows(&kept, &[]), Err(Error::OtherKey));
 }
@@ -72,15 +76,24 @@ fn an_altered_dropped_or_reordered_record_is_detected() {
 #[test]
 fn a_restore_is_accepted_only_if_declared() {
     let kept = signed("a", b"12345", &[]);
-    assert_eq!(follow(&kept, "b", b"123x", &[]), Err(Error::OtherLog));
-    assert_eq!(follow(&kept, "b", b"123x", &[("a", 3)]), Ok(Continuity::Forked { shared: 3, lost: 2 }));
-    assert_eq!(follow(&kept, "b", b"123456x", &[("a", 6)]), Ok(Continuity::Forked { shared: 5, lost: 0 }));
-    assert_eq!(follow(&kept, "b", b"1x3456x", &[("a", 6)]), Err(Error::Rewritten(5)));
+    assert_eq!(check_continuity(&kept, "b", b"123x", &[]), Err(Error::OtherLog));
+    assert_eq!(
+        check_continuity(&kept, "b", b"123x", &[("a", 3)]),
+        Ok(Continuity::Forked { shared: 3, lost: 2 })
+    );
+    assert_eq!(
+        check_continuity(&kept, "b", b"123456x", &[("a", 6)]),
+        Ok(Continuity::Forked { shared: 5, lost: 0 })
+    );
+    assert_eq!(check_continuity(&kept, "b", b"1x3456x", &[("a", 6)]), Err(Error::Rewritten(5)));
 
     let kept = signed("b", b"123x", &[("a", 3)]);
-    assert_eq!(follow(&kept, "c", b"123y", &[("a", 3)]), Ok(Continuity::Forked { shared: 3, lost: 1 }));
-    assert_eq!(follow(&kept, "b", b"123y", &[("a", 3)]), Err(Error::Rewritten(4)));
-    assert_eq!(follow(&kept, "a", b"12345", &[]), Err(Error::OtherLog));
+    assert_eq!(
+        check_continuity(&kept, "c", b"123y", &[("a", 3)]),
+        Ok(Continuity::Forked { shared: 3, lost: 1 })
+    );
+    assert_eq!(check_continuity(&kept, "b", b"123y", &[("a", 3)]), Err(Error::Rewritten(4)));
+    assert_eq!(check_continuity(&kept, "a", b"12345", &[]), Err(Error::OtherLog));
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use crate::certificates;
 use crate::check::broken;
-use crate::machine::Need;
+use crate::machine::Prerequisite;
 use crate::network::{self, Network};
 use crate::stage::{Account, Run, Stage};
 use millpool_demo::cluster::NODES;
@@ -10,7 +10,7 @@ use rand::RngExt as _;
 use std::time::{Duration, Instant};
 
 /// What these scenarios need.
-pub(crate) const NEEDS: &[Need] = network::NEEDS;
+pub(crate) const PREREQUISITES: &[Prerequisite] = network::PREREQUISITES;
 
 /// How long a node that is cut off may take for a read, to say in the end that it cannot.
 const READ_WITHIN: Duration = Duration::from_secs(3);
@@ -21,7 +21,7 @@ const BESIDE: &str = "beside";
 
 /// Which way the leader is cut off.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Way {
+enum Direction {
     Both,
     /// It is not heard.
     Out,
@@ -31,15 +31,15 @@ enum Way {
 
 /// The leader is cut off from both followers.
 pub(crate) async fn leader(run: &Run) -> anyhow::Result<Account> {
-    play(run, |_| Way::Both).await
+    play(run, |_| Direction::Both).await
 }
 
 /// The leader is cut off one way: it is not heard, or hears nothing.
 pub(crate) async fn one_way(run: &Run) -> anyhow::Result<Account> {
-    play(run, |round| if round % 2 == 0 { Way::Out } else { Way::In }).await
+    play(run, |round| if round % 2 == 0 { Direction::Out } else { Direction::In }).await
 }
 
-async fn play(run: &Run, way: impl Fn(usize) -> Way) -> anyhow::Result<Account> {
+async fn play(run: &Run, direction: impl Fn(usize) -> Direction) -> anyhow::Result<Account> {
     let (mut stage, network) = begin(run).await?;
     let mut random = run.random();
     let mut answered = 0;
@@ -48,10 +48,10 @@ async fn play(run: &Run, way: impl Fn(usize) -> Way) -> anyhow::Result<Account> 
         let others = (0..NODES).filter(|other| *other != leader);
         let began = Instant::now();
         for other in others {
-            if way(round) != Way::In {
+            if direction(round) != Direction::In {
                 network.cut(leader, other)?;
             }
-            if way(round) != Way::Out {
+            if direction(round) != Direction::Out {
                 network.cut(other, leader)?;
             }
         }

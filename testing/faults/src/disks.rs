@@ -3,7 +3,7 @@
 
 use crate::args::Plant;
 use crate::check::broken;
-use crate::machine::{self, Need};
+use crate::machine::{self, Prerequisite};
 use crate::stage::{ANSWERS_WITHIN, Account, Run, Stage};
 use crate::volume::{self, Volume};
 use millpool_demo::cluster::{NODES, Version};
@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 /// What these scenarios need.
-pub(crate) const NEEDS: &[Need] = volume::NEEDS;
+pub(crate) const PREREQUISITES: &[Prerequisite] = volume::PREREQUISITES;
 
 /// How long a node may go on whose disk takes nothing more.
 const STOPS_WITHIN: Duration = Duration::from_secs(15);

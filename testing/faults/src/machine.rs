@@ -6,7 +6,7 @@ use std::process::Command;
 
 /// Something that a scenario cannot do without.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Need {
+pub(crate) enum Prerequisite {
     /// The rights to make namespaces, devices and mounts.
     Root,
     /// A command, and the Debian package that has it.
@@ -14,13 +14,14 @@ pub(crate) enum Need {
 }
 
 /// Fails, with all that is missing, unless everything is there.
-pub(crate) fn require(needs: &[Need]) -> anyhow::Result<()> {
-    let missing: Vec<String> = needs.iter().filter_map(|need| need.missing()).collect();
+pub(crate) fn require(prerequisites: &[Prerequisite]) -> anyhow::Result<()> {
+    let missing: Vec<String> =
+        prerequisites.iter().filter_map(|prerequisite| prerequisite.missing()).collect();
     ensure!(missing.is_empty(), "missing on this machine: {}", missing.join(", "));
     Ok(())
 }
 
-impl Need {
+impl Prerequisite {
     fn missing(self) -> Option<String> {
         match self {
             Self::Root if rustix::process::geteuid().is_root() => None,
@@ -52,7 +53,10 @@ mod tests {
 
     #[test]
     fn what_is_missing_is_named() {
-        let told = require(&[Need::Program("sh", "dash"), Need::Program("no-such-thing", "nothing")]);
+        let told = require(&[
+            Prerequisite::Program("sh", "dash"),
+            Prerequisite::Program("no-such-thing", "nothing"),
+        ]);
         let told = told.expect_err("it is not there").to_string();
         assert!(told.contains("no-such-thing (Debian package nothing)") && !told.contains("dash"), "{told}");
     }

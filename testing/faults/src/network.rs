@@ -3,13 +3,13 @@
 //! A cut is a rule of the packet filter inside a node's own namespace that drops what comes from another node, so
 //! that it can be made in one direction alone. Clients reach every node all the time.
 
-use crate::machine::{self, Need};
+use crate::machine::{self, Prerequisite};
 use millpool_demo::cluster::{NODES, Site};
 use std::net::Ipv4Addr;
 
 /// What a network needs.
-pub(crate) const NEEDS: &[Need] =
-    &[Need::Root, Need::Program("ip", "iproute2"), Need::Program("nft", "nftables")];
+pub(crate) const PREREQUISITES: &[Prerequisite] =
+    &[Prerequisite::Root, Prerequisite::Program("ip", "iproute2"), Prerequisite::Program("nft", "nftables")];
 
 /// The bridge, with the clients' address on it. Names have at most 15 characters.
 const BRIDGE: &str = "mp-faults";

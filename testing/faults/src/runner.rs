@@ -67,7 +67,7 @@ async fn run_one(scenario: &Scenario, args: &Args, folder: &Path) -> u8 {
 }
 
 async fn play(scenario: &Scenario, args: &Args, folder: &Path) -> anyhow::Result<Account> {
-    machine::require(scenario.needs)?;
+    machine::require(scenario.prerequisites)?;
     std::fs::create_dir_all(folder).with_context(|| format!("creating {}", folder.display()))?;
 
     let rounds = args.rounds.unwrap_or(scenario.rounds);

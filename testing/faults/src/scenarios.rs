@@ -1,6 +1,6 @@
 //! The table of scenarios.
 
-use crate::machine::Need;
+use crate::machine::Prerequisite;
 use crate::stage::{Account, Run};
 use crate::{command, cuts, damage, disks, freeze, kills, operate, recover};
 use std::pin::Pin;
@@ -16,7 +16,7 @@ pub(crate) struct Scenario {
     pub(crate) holds: &'static str,
     /// The default for `--rounds`.
     pub(crate) rounds: usize,
-    pub(crate) needs: &'static [Need],
+    pub(crate) prerequisites: &'static [Prerequisite],
     pub(crate) play: Play,
 }
 
@@ -29,7 +29,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
         does: "kill -9 of one node, mostly the leader, and its restart, repeatedly",
         holds: SERVED,
         rounds: 20,
-        needs: &[],
+        prerequisites: &[],
         play: |run| Box::pin(kills::one(run)),
     },
     Scenario {
@@ -37,7 +37,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
         does: "kill -9 of all nodes at once, and their restart, repeatedly",
         holds: "a client is served within 10 s of their restart; all nodes catch up within 30 s",
         rounds: 8,
-        needs: &[],
+        prerequisites: &[],
         play: |run| Box::pin(kills::all(run)),
     },
     Scenario {
@@ -45,7 +45,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
         does: "SIGSTOP of the leader, for moments and for seconds, and SIGCONT",
         holds: "the others keep serving; once resumed, it serves no linearizable read from stale state",
         rounds: 6,
-        needs: &[],
+        prerequisites: &[],
         play: |run| Box::pin(freeze::leader(run)),
     },
     Scenario {
@@ -53,7 +53,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
         does: "SIGSTOP of all nodes, and SIGCONT",
         holds: SERVED,
         rounds: 4,
-        needs: &[],
+        prerequisites: &[],
         play: |run| Box::pin(freeze::all(run)),
     },
     Scenario {
@@ -61,7 +61,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
         does: "the leader cut off from both followers, in network namespaces, and the cut healed",
         holds: "the others keep serving; while cut off, it serves no linearizable read from stale state",
         rounds: 4,
-        needs: cuts::NEEDS,
+        prerequisites: cuts::PREREQUISITES,
         play: |run| Box::pin(cuts::leader(run)),
     },
     Scenario {
@@ -69,7 +69,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
         does: "the leader cut off one way: it cannot send, or cannot receive",
         holds: "the others keep serving; while cut off, it serves no linearizable read from stale state",
         rounds: 4,
-        needs: cuts::NEEDS,
+        prerequisites: cuts::PREREQUISITES,
         play: |run| Box::pin(cuts::one_way(run)),
     },
     Scenario {
@@ -77,7 +77,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
         does: "one follower receives nothing from the leader, while all other links work",
         holds: SERVED,
         rounds: 4,
-        needs: cuts::NEEDS,
+        prerequisites: cuts::PREREQUISITES,
         play: |run| Box::pin(cuts::one_link(run)),
     },
     Scenario {
@@ -86,7 +86,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
         holds: "nothing is acknowledged to that client meanwhile; all other clients are served, and so is it once the cut \
              is healed",
         rounds: 3,
-        needs: cuts::NEEDS,
+        prerequisites: cuts::PREREQUISITES,
         play: |run| Box::pin(cuts::minority(run)),
     },
     Scenario {
@@ -95,7 +95,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
         holds: "it stops, reports the cause and the remedy, and refuses to start; with free space it returns. The others \
              keep serving",
         rounds: 3,
-        needs: disks::NEEDS,
+        prerequisites: disks::PREREQUISITES,
         play: |run| Box::pin(disks::full(run)),
     },
     Scenario {
@@ -104,7 +104,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
         holds: "it stops, reports the cause and the remedy, and refuses to start; once repaired it returns. The others keep \
              serving",
         rounds: 3,
-        needs: disks::NEEDS,
+        prerequisites: disks::PREREQUISITES,
         play: |run| Box::pin(disks::read_only(run)),
     },
     Scenario {
@@ -113,7 +113,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
                loop device)",
         holds: SERVED,
         rounds: 3,
-        needs: disks::NEEDS,
+        prerequisites: disks::PREREQUISITES,
         play: |run| Box::pin(disks::power_loss(run)),
     },
     Scenario {
@@ -122,7 +122,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
              tail torn in the middle of a write. The cluster then depends on that node's data",
         holds: "the node refuses to start, and says which file or folder and what to do, or nothing is lost",
         rounds: 4,
-        needs: &[],
+        prerequisites: &[],
         play: |run| Box::pin(damage::run(run)),
     },
     Scenario {
@@ -130,7 +130,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
         does: "kill -9 of one node, mostly the leader, immediately followed by millpool book and millpool list",
         holds: "every command succeeds within 5 s; millpool watch reports every booking, whichever node is killed",
         rounds: 6,
-        needs: &[],
+        prerequisites: &[],
         play: |run| Box::pin(command::run(run)),
     },
     Scenario {
@@ -138,7 +138,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
         does: "every node in turn is asked to stop, and started again",
         holds: SERVED,
         rounds: 3,
-        needs: &[],
+        prerequisites: &[],
         play: |run| Box::pin(operate::rolling_restart(run)),
     },
     Scenario {
@@ -148,7 +148,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
         holds: "the format of log and snapshots rises when the last node is upgraded, and not before; then every \
              drawing survives the loss of any one node",
         rounds: 1,
-        needs: &[],
+        prerequisites: &[],
         play: |run| Box::pin(operate::rolling_upgrade(run)),
     },
     Scenario {
@@ -156,7 +156,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
         does: "a node dies with its disk, the leader first; it is removed, and a new one takes its place",
         holds: SERVED,
         rounds: 3,
-        needs: &[],
+        prerequisites: &[],
         play: |run| Box::pin(operate::replace_node(run)),
     },
     Scenario {
@@ -165,7 +165,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
              backup",
         holds: "everything that was acknowledged before a backup is in it, and in the new cluster",
         rounds: 2,
-        needs: &[],
+        prerequisites: &[],
         play: |run| Box::pin(recover::from_backup(run)),
     },
     Scenario {
@@ -173,7 +173,7 @@ pub(crate) const SCENARIOS: [Scenario; 18] = [
         does: "two of three nodes are lost with their disks; a new cluster is restored from the third one's data",
         holds: "everything that the third one had is in the new cluster",
         rounds: 2,
-        needs: &[],
+        prerequisites: &[],
         play: |run| Box::pin(recover::from_one_node(run)),
     },
 ];

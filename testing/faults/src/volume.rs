@@ -3,7 +3,7 @@
 //! It is ext4 on a loop device, so that a coordinator meets what it would meet on a disk of its own: "no space left"
 //! when it writes, a filesystem that its kernel makes read-only after an error, and after a power loss what was synced.
 
-use crate::machine::{self, Need};
+use crate::machine::{self, Prerequisite};
 use anyhow::{Context as _, bail};
 use std::fs::{self, File};
 use std::io::{ErrorKind, Write as _};
@@ -11,13 +11,13 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// What a volume needs.
-pub(crate) const NEEDS: &[Need] = &[
-    Need::Root,
-    Need::Program("mkfs.ext4", "e2fsprogs"),
-    Need::Program("fsck.ext4", "e2fsprogs"),
-    Need::Program("mount", "mount"),
-    Need::Program("umount", "mount"),
-    Need::Program("python3", "python3"),
+pub(crate) const PREREQUISITES: &[Prerequisite] = &[
+    Prerequisite::Root,
+    Prerequisite::Program("mkfs.ext4", "e2fsprogs"),
+    Prerequisite::Program("fsck.ext4", "e2fsprogs"),
+    Prerequisite::Program("mount", "mount"),
+    Prerequisite::Program("umount", "mount"),
+    Prerequisite::Program("python3", "python3"),
 ];
 
 /// Room for a node's log and snapshots, and not for much more.

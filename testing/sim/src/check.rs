@@ -284,7 +284,7 @@ impl Replayed {
         broken.extend(self.auditor.follow(&self.state, &outcome.changes).err());
         broken.extend(crate::prices::faults(&before, entry, &outcome, &self.state));
         if outcome.result.is_ok() && outcome.revision == revision {
-            broken.extend(self.own.follow(&before, &entry.command, &self.state));
+            broken.extend(self.own.check_entry(&before, &entry.command, &self.state));
         }
         wrong.extend(broken.into_iter().map(|rule| format!("revision {revision}: {rule}")));
         let agreed_fen = self.note_consent(revision, entry, &before, &outcome);

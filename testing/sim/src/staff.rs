@@ -36,7 +36,7 @@ pub async fn run(world: Shared, seed: u64) -> turmoil::Result {
     while !world.borrow().healed {
         tokio::time::sleep(Duration::from_millis(20)).await;
         if world.borrow().has_preset {
-            staff.follow_booking().await;
+            staff.advance_booking().await;
         } else if world.borrow().founded && world.borrow().has_format_18() {
             staff.set_up().await;
         }
@@ -132,7 +132,7 @@ impl Staff {
     }
 
     /// Takes steps on a booking from a member's to-do list.
-    async fn follow_booking(&mut self) -> Option<()> {
+    async fn advance_booking(&mut self) -> Option<()> {
         let id = (*["acme", "beta"].choose(&mut self.random)?).to_owned();
         let account = Some(v1::Account { kind: v1::AccountKind::Member.into(), id });
         let list =

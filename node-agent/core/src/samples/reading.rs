@@ -236,14 +236,14 @@ impl Reading {
 /// A machine's readings that wait to be stored.
 #[derive(Clone, Debug, Default)]
 pub struct Readings {
-    tracks: BTreeMap<Signal, Track>,
+    channels: BTreeMap<Signal, Channel>,
     ready: Vec<(i64, Reading)>,
     missed: u64,
 }
 
 /// One signal.
 #[derive(Clone, Debug)]
-struct Track {
+struct Channel {
     /// What was kept last, and when.
     last: (i64, Reading),
     /// The earliest time for the next changed value.
@@ -262,11 +262,11 @@ impl Readings {
 
     /// Nothing but time has passed, by the same clock.
     pub fn pass_time(&mut self, now_ms: i64) {
-        for track in self.tracks.values_mut() {
-            track.release(now_ms, &mut self.ready);
+        for channel in self.channels.values_mut() {
+            channel.release(now_ms, &mut self.ready);
             let sure_ms = now_ms.saturating_sub(LATE_MS);
-            if track.is_due(sure_ms) {
-                track.keep(sure_ms, track.last.1, &mut self.ready);
+            if channel.is_due(sure_ms) {
+                channel.keep(sure_ms, channel.last.1, &mut self.ready);
             }
         }
         self.limit();
@@ -274,14 +274,14 @@ impl Readings {
 
     /// The machine is not seen any more, from a time on.
     pub fn lose(&mut self, at_ms: i64) {
-        self.tracks
+        self.channels
             .entry(Signal::State)
-            .or_insert_with(|| Track::new(i64::MIN, Reading::state(MachineState::Off, None)));
-        for track in self.tracks.values_mut() {
-            track.release(i64::MAX, &mut self.ready);
-            let lost = track.last.1.lost();
-            if track.last.1.value != lost.value {
-                track.keep(at_ms, lost, &mut self.ready);
+            .or_insert_with(|| Channel::new(i64::MIN, Reading::state(MachineState::Off, None)));
+        for channel in self.channels.values_mut() {
+            channel.release(i64::MAX, &mut self.ready);
+            let lost = channel.last.1.lost();
+            if channel.last.1.value != lost.value {
+                channel.keep(at_ms, lost, &mut self.ready);
             }
         }
         self.limit();
@@ -304,12 +304,12 @@ impl Readings {
     }
 
     fn note_one(&mut self, at_ms: i64, reading: Reading) {
-        match self.tracks.get_mut(&reading.signal) {
+        match self.channels.get_mut(&reading.signal) {
             None => {
-                self.tracks.insert(reading.signal, Track::new(at_ms, reading));
+                self.channels.insert(reading.signal, Channel::new(at_ms, reading));
                 self.ready.push((at_ms, reading));
             }
-            Some(track) => track.note(at_ms, reading, &mut self.ready),
+            Some(channel) => channel.note(at_ms, reading, &mut self.ready),
         }
         self.limit();
     }
@@ -320,7 +320,7 @@ impl Readings {
     }
 }
 
-impl Track {
+impl Channel {
     fn new(at_ms: i64, reading: Reading) -> Self {
         Self { last: (at_ms, reading), free_ms: at_ms.saturating_add(EVERY_MS), held: None }
     }

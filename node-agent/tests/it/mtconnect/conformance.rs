@@ -66,7 +66,7 @@ async fn a_day_whose_availability_is_never_updated_gives_its_91_state_changes() 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs public data: make conformance DATA=DIR"]
 async fn activity_is_bound_to_the_due_operation() {
-    let (from_ms, until_ms, done) = follow_operation(&Day::mazak03(), "2016-12-20T16:20:00Z", 1_800, 1).await;
+    let (from_ms, until_ms, done) = play_operation(&Day::mazak03(), "2016-12-20T16:20:00Z", 1_800, 1).await;
     // From the first ACTIVE after 16:20 to the last. 40 minutes of INTERRUPTED and three drop-outs do not end the job.
     assert_eq!((from_ms, until_ms), (ms("2016-12-20T16:22:36.515Z"), ms("2016-12-20T17:50:35.115Z")));
     assert_eq!((done.pieces_good, done.energy_measured), (1, false));

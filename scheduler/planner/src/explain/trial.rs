@@ -1,7 +1,7 @@
 //! The part of an explanation that tries a booking or an amendment on a copy of the state.
 
 use super::{Explanation, Question, Relaxation, measures};
-use crate::search::{Candidate, Means};
+use crate::search::{AllowedMoves, Candidate};
 use crate::view::View;
 use crate::{notes, orders};
 use millpool_alliance::lots::Whole;
@@ -18,10 +18,10 @@ pub(crate) fn with_search(
 ) -> Explanation {
     match question {
         Question::Order(order) => {
-            let Ok(quoted) = orders::offers(View::of(state), caller, order, Means::of(order)) else {
+            let Ok(quoted) = orders::offers(View::of(state), caller, order, AllowedMoves::of(order)) else {
                 return explanation;
             };
-            let split = quoted.ways.first().and_then(|way| notes::split(&way.option.sub_lots));
+            let split = quoted.options.first().and_then(|option| notes::split(&option.candidate.sub_lots));
             let found: Vec<String> = split.into_iter().chain(quoted.notes).map(|note| note.text).collect();
             explanation.reasons.splice(0..0, found);
         }

@@ -7,7 +7,7 @@ use crate::orders::{fast_offers, offers};
 use crate::pool::Pool;
 use crate::requests::handle::Handle;
 use crate::requests::turns::Work;
-use crate::search::Means;
+use crate::search::AllowedMoves;
 use millpool_alliance::command::Caller;
 
 /// Which dates a basket's lines are promised.
@@ -49,13 +49,14 @@ impl Search {
         let state = self.state.view();
         let quote = match fast_offers(state, first_pool, order, state.now()) {
             Ok(quote) if quote.is_final => Ok(quote),
-            _ => offers(state, &self.caller, order, Means::of(order)),
+            _ => offers(state, &self.caller, order, AllowedMoves::of(order)),
         };
 
-        let on_time = quote.iter().flat_map(|quote| &quote.ways).filter(|way| way.promised_by <= order.due);
-        let taken =
-            on_time.min_by_key(|way| (!way.option.best_for.contains(&terms.objective), way.price_fen()));
-        taken.is_some_and(|way| way.promised_by == order.due)
+        let on_time =
+            quote.iter().flat_map(|quote| &quote.options).filter(|option| option.promised_by <= order.due);
+        let taken = on_time
+            .min_by_key(|option| (!option.candidate.best_for.contains(&terms.objective), option.price_fen()));
+        taken.is_some_and(|option| option.promised_by == order.due)
     }
 
     fn plan_alternatives(&self, items: Vec<Item>, dates: BasketDates) -> ListPlan {
@@ -67,7 +68,7 @@ impl Search {
         let pool = self.first_pool();
         for planned in plan.planned.iter_mut().filter(|it| !self.is_quoted_for_due_date(&pool, it)) {
             planned.promised_by = quoted_promise(self.state.view(), planned);
-            planned.way.promised_by = planned.promised_by;
+            planned.placement.promised_by = planned.promised_by;
         }
         plan
     }

@@ -34,7 +34,8 @@ pub(crate) async fn acquire<'a>(turns: &'a Semaphore, control: &Control) -> Opti
 }
 
 impl Handle {
-    /// Plans a list on the live state. Its places stay bookable for as long as a quote's, unless others take them.
+    /// Plans a list on the speculative state. Its places stay bookable for as long as a quote's,
+    /// unless others take them.
     pub async fn plan_list(
         &self,
         caller: &Caller,
@@ -48,7 +49,8 @@ impl Handle {
         self.search_list(state, caller, Booked::new(), control, |search| search.preview(items)).await
     }
 
-    /// The live state at the last moment at which a preview of these orders must still be bookable.
+    /// The speculative state at the last moment at which a preview of these orders must still be
+    /// bookable.
     pub(super) async fn preview_state(&self, caller: &Caller, items: &[Item]) -> Result<State, Failure> {
         let state = self.state(Some(caller.clone()), 2 * self.round_s(items)).await?;
         Ok(state.as_of(state.now() + state.policy().quote_valid_s))
@@ -72,7 +74,8 @@ impl Handle {
             let (repeated, new): (Vec<Item>, Vec<Item>) =
                 items.into_iter().partition(|item| state.answered(caller, Some(&item.request)).is_some());
             for item in repeated {
-                // The live state includes entries in flight, so only the planner's response proves the booking.
+                // The speculative state includes entries in flight, so only the planner's response
+                // proves the booking.
                 run.book_singly(item).await?;
             }
             let plan = self

@@ -141,9 +141,9 @@ impl Builder<'_> {
         }
         let pool = &self.draft.pool;
         let placed = solver::place_best(&pool.shop, &pool.lines, job, aim)?;
-        let seats = pool.seats(&placed);
+        let assignments = pool.seats(&placed);
         // No booking has the number 0.
-        self.draft.occupy(BookingId::numbered(0), &self.problem.jobs[j].item.order, from, &seats);
+        self.draft.occupy(BookingId::numbered(0), &self.problem.jobs[j].item.order, from, &assignments);
         Some(placed.steps)
     }
 }

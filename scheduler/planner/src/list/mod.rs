@@ -18,7 +18,7 @@ mod trial;
 use crate::notes::Note;
 use crate::orders::BookingRequest;
 use crate::pool::Pool;
-use crate::search::{Candidate, Way};
+use crate::search::{Candidate, PlacementOption};
 #[doc(hidden)]
 pub use basket::BasketDates;
 pub(crate) use commit::acquire;
@@ -113,7 +113,7 @@ pub struct Planned {
     pub item: Item,
     /// Its lots, overtime and forecast.
     #[doc(hidden)]
-    pub way: Way,
+    pub placement: PlacementOption,
     /// Its assignments, and its price without a premium for overtime.
     pub option: Candidate,
     /// Its promise, seconds since the Unix epoch.
@@ -142,7 +142,7 @@ impl ListPlan {
     }
 
     fn price_fen(&self) -> i64 {
-        self.planned.iter().map(|planned| planned.way.price_fen()).sum()
+        self.planned.iter().map(|planned| planned.placement.price_fen()).sum()
     }
 }
 
@@ -194,10 +194,10 @@ impl Search {
     /// Plans new orders, and limits their terms to what the preview shows.
     fn preview(&self, items: Vec<Item>) -> ListPlan {
         let mut plan = self.plan(items);
-        for Planned { item, way, promised_by, .. } in &mut plan.planned {
+        for Planned { item, placement, promised_by, .. } in &mut plan.planned {
             item.terms.promised_by = Some(*promised_by);
             // The log reads a limit of 0 as none.
-            item.terms.price_max_fen = Some(way.price_fen().max(1));
+            item.terms.price_max_fen = Some(placement.price_fen().max(1));
         }
         plan
     }
@@ -259,11 +259,11 @@ impl Search {
         let problem = Problem::new(self.state.view(), &pool, &items);
         let first = construct::best(self, &mut pool, &problem);
         let (improved, is_optimal) = improve::run(self, &pool, &problem, first.clone());
-        let (plan, is_as_scheduled) = Trial::new(self).follow(&problem, &improved);
+        let (plan, is_as_scheduled) = Trial::new(self).book_schedule(&problem, &improved);
         if is_as_scheduled {
             return ListPlan { is_optimal, ..plan };
         }
         // Orders that each rely on the other's changeover cannot be booked one by one. Orders that were inserted one by one can.
-        std::cmp::min_by_key(plan, Trial::new(self).follow(&problem, &first[0]).0, ListPlan::score)
+        std::cmp::min_by_key(plan, Trial::new(self).book_schedule(&problem, &first[0]).0, ListPlan::score)
     }
 }

@@ -3,7 +3,7 @@
 use super::Item;
 use crate::pool::Pool;
 use crate::pool::reserve;
-use crate::search::{Means, Need};
+use crate::search::{AllowedMoves, PlacementRequest};
 use crate::view::View;
 use millpool_alliance::{Objective, Order, Terms};
 use millpool_solver::{self as solver, Tick};
@@ -87,8 +87,10 @@ impl<'a> ListJob<'a> {
         // A previewed promise is a deadline, and should keep its reserve too.
         let wanted =
             Order { due: item.terms.promised_by.unwrap_or(item.order.due), ..Order::clone(&item.order) };
-        job.due =
-            pool.work_by(&wanted, Need::new(&wanted, &Terms::default(), Means::PLAIN).planned_by(state));
+        job.due = pool.work_by(
+            &wanted,
+            PlacementRequest::new(&wanted, &Terms::default(), AllowedMoves::PLAIN).planned_by(state),
+        );
         job.budget = job.budget.map(|fen| fen.min(solver::FEN_MAX));
         job.ops.iter_mut().flat_map(|op| &mut op.modes).for_each(|mode| mode.cost = mode.charge);
         crate::pool::preference::weigh(pool, &item.order, &mut job);

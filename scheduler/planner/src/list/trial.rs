@@ -10,7 +10,7 @@ use crate::orders::plan_booking;
 use crate::pool::Pool;
 use crate::pool::reachable::{check_untouched, takes};
 use crate::pool::reserve;
-use crate::search::{self, Means, Need, Proposed, Way, may_overcome, one_lot};
+use crate::search::{self, AllowedMoves, PlacementOption, PlacementRequest, Proposed, may_overcome, one_lot};
 use crate::view::View;
 use millpool_alliance::arrange::Layout;
 use millpool_alliance::lots::Whole;
@@ -46,7 +46,7 @@ pub(super) fn is_about_placement(refusal: &Refusal) -> bool {
 /// What a quote would promise for a planned order.
 pub(super) fn quoted_promise(state: View<'_>, planned: &Planned) -> i64 {
     let fastest = Terms { objective: Objective::Fastest, ..Default::default() };
-    state.promise_for(&planned.item.order, &fastest, &planned.way.forecast).min(planned.promised_by)
+    state.promise_for(&planned.item.order, &fastest, &planned.placement.forecast).min(planned.promised_by)
 }
 
 /// The state from which every trial of a search starts. The rest of the search sees only its view.
@@ -122,9 +122,15 @@ impl<'a> Trial<'a> {
         let state = self.search.state.view();
         let is_cheaper_alone = |planned: &&Planned| {
             let Item { order, terms, .. } = &planned.item;
-            let is_cheaper = |way: Way| way.price_fen() < planned.way.price_fen();
+            let is_cheaper = |option: PlacementOption| option.price_fen() < planned.placement.price_fen();
             let alone = || {
-                search::fast_path(state, &self.pool, &Need::new(order, terms, Means::QUICK)).ok().flatten()
+                search::fast_path(
+                    state,
+                    &self.pool,
+                    &PlacementRequest::new(order, terms, AllowedMoves::QUICK),
+                )
+                .ok()
+                .flatten()
             };
             terms.objective == Objective::Cheapest && alone().is_some_and(|found| is_cheaper(found.best()))
         };
@@ -147,7 +153,7 @@ impl<'a> Trial<'a> {
     }
 
     /// Books a schedule. Also returns whether its punctual orders could all be booked where it has them.
-    pub(super) fn follow(mut self, problem: &Problem<'_>, schedule: &Schedule) -> (ListPlan, bool) {
+    pub(super) fn book_schedule(mut self, problem: &Problem<'_>, schedule: &Schedule) -> (ListPlan, bool) {
         self.orders = problem.jobs.len() + problem.others.len();
         let (mut settled, mut open) = (Vec::new(), Vec::new());
         for &j in &schedule.sequence {
@@ -157,14 +163,17 @@ impl<'a> Trial<'a> {
                 open.push((listed.item.clone(), Cause::Unplaced, None));
                 continue;
             }
-            let seats = schedule.steps[j]
+            let assignments = schedule.steps[j]
                 .iter()
                 .map(|step| (pool.machine(step.machine).clone(), pool.second(step.start)));
-            let mut item =
-                Item { layout: one_lot(order, seats.collect()), claims: Vec::new(), ..listed.item.clone() };
+            let mut item = Item {
+                layout: one_lot(order, assignments.collect()),
+                claims: Vec::new(),
+                ..listed.item.clone()
+            };
             let forecast = self.state.forecast_order(order, &reserve::places(pool, &schedule.steps[j]));
-            let need = Need::new(order, &item.terms, Means::PLAIN);
-            let is_on_time = search::is_on_time(View::of(&self.state), &need, &forecast);
+            let request = PlacementRequest::new(order, &item.terms, AllowedMoves::PLAIN);
+            let is_on_time = search::is_on_time(View::of(&self.state), &request, &forecast);
             // Under a service level, the list's own work ahead of it may still lengthen its reserve.
             if is_on_time && self.state.service_level_bp().is_none() {
                 // It may end a changeover later until its predecessor is booked, which must not delay its promise.
@@ -240,20 +249,24 @@ impl<'a> Trial<'a> {
             return true;
         }
 
-        let seats = item.layout.lots.iter().flat_map(|lot| &lot.placement);
+        let assignments = item.layout.lots.iter().flat_map(|lot| &lot.placement);
         let mut excluded_plants: BTreeSet<_> = self.state.plants().values().map(|it| it.id.clone()).collect();
-        for station in seats.filter_map(|(machine, _)| self.state.stations().get(machine)) {
+        for station in assignments.filter_map(|(machine, _)| self.state.stations().get(machine)) {
             excluded_plants.remove(&station.machine.plant);
         }
         let order = Order { excluded_plants, budget_fen: None, ..Order::clone(&item.order) };
         let terms = Terms { promised_by: item.terms.promised_by, ..Terms::default() };
 
         self.pool.catch_up(&self.state);
-        let found = search::plan(View::of(&self.state), &self.pool, &Need::new(&order, &terms, Means::QUICK));
+        let found = search::plan(
+            View::of(&self.state),
+            &self.pool,
+            &PlacementRequest::new(&order, &terms, AllowedMoves::QUICK),
+        );
         found
             .into_iter()
-            .flat_map(|found| found.ways)
-            .any(|way| self.book(&item.clone().with_overtime(way.claims), way.layout, &[]).is_ok())
+            .flat_map(|found| found.options)
+            .any(|option| self.book(&item.clone().with_overtime(option.claims), option.layout, &[]).is_ok())
     }
 
     fn place(&mut self, item: &Item, cause: Cause, scheduled: Option<i64>) -> Result<(), Refusal> {
@@ -269,21 +282,29 @@ impl<'a> Trial<'a> {
         let previewed = Proposed { lots: item.layout.lots.clone(), claims: item.claims.clone() };
         let proposed =
             Some(&previewed).filter(|it| item.terms.price_max_fen.is_some() && it.is_for(&item.order));
-        let need =
-            Need { proposed, ..wanted.need(if may_search { Means::of(&item.order) } else { Means::QUICK }) };
+        let request = PlacementRequest {
+            proposed,
+            ..wanted.placement_request(if may_search {
+                AllowedMoves::of(&item.order)
+            } else {
+                AllowedMoves::QUICK
+            })
+        };
 
-        let mut planned = plan_booking(state, &self.pool, caller, &wanted, need);
-        let best = planned.ways.as_ref().ok().map(|ways| &ways[0]);
-        let is_on_time = best.is_some_and(|way| search::is_on_time(state, &need, &way.forecast));
-        let is_sooner = |way: &Way| !way.is_plain() && scheduled.is_none_or(|by| way.weighed_promise() < by);
+        let mut planned = plan_booking(state, &self.pool, caller, &wanted, request);
+        let best = planned.options.as_ref().ok().map(|options| &options[0]);
+        let is_on_time = best.is_some_and(|option| search::is_on_time(state, &request, &option.forecast));
+        let is_sooner = |option: &PlacementOption| {
+            !option.is_plain() && scheduled.is_none_or(|by| option.weighed_promise() < by)
+        };
         let helps = is_on_time || best.is_some_and(is_sooner);
 
         if may_search {
             // A success earns another attempt, so that a list which needs other work to move is not cut short.
             let failures_left = &mut self.failures_left[cause as usize];
             *failures_left += usize::from(is_on_time && scheduled.is_some());
-            *failures_left -= usize::from(!helps && planned.ways.as_ref().err().is_none_or(may_overcome));
-            planned = planned.with_advice(state, &self.pool, &need);
+            *failures_left -= usize::from(!helps && planned.options.as_ref().err().is_none_or(may_overcome));
+            planned = planned.with_advice(state, &self.pool, &request);
         } else {
             planned.is_cut_short = !is_on_time;
         }
@@ -291,8 +312,8 @@ impl<'a> Trial<'a> {
             return Ok(());
         }
 
-        let (mut ways, notes) = planned.into_result()?;
-        let best = ways.swap_remove(0);
+        let (mut options, notes) = planned.into_result()?;
+        let best = options.swap_remove(0);
         self.book(&item.clone().with_overtime(best.claims), best.layout, &notes)
     }
 
@@ -315,10 +336,21 @@ impl<'a> Trial<'a> {
                 .into_iter()
                 .chain(advice.iter().cloned()),
         );
-        let way = Way::of_booked(View::of(&self.state), whole, layout.moves.clone(), item.claims.clone());
-        let way = way.expect("a new booking has its places");
+        let option = PlacementOption::of_booked(
+            View::of(&self.state),
+            whole,
+            layout.moves.clone(),
+            item.claims.clone(),
+        );
+        let option = option.expect("a new booking has its places");
         let item = Item { layout, moved_rows, ..item.clone() };
-        self.plan.planned.push(Planned { item, option: way.option.clone(), way, promised_by, notes });
+        self.plan.planned.push(Planned {
+            item,
+            option: option.candidate.clone(),
+            placement: option,
+            promised_by,
+            notes,
+        });
         self.search.control.report(PROGRESS, self.plan.planned.len(), self.orders);
         Ok(())
     }

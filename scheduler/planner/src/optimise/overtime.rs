@@ -63,8 +63,8 @@ fn exit(state: View<'_>, pool: &mut Pool, lot: &Booking) -> Option<Vec<Move>> {
         let found = reserve::cheapest_few(solver::place(&pool.shop, &pool.lines, job, solver::Cost::Plan));
         found.into_iter().take(TRIALS_MAX).collect()
     };
-    let found =
-        reserve::rooms(state).map(|room| reserve::with_room(pool, &job, room, solver::Cost::Plan, front));
+    let found = reserve::buffers(state)
+        .map(|buffer| reserve::with_buffer(pool, &job, buffer, solver::Cost::Plan, front));
     let mut moves = found
         .take_while(|found| !found.is_empty())
         .flatten()

@@ -185,7 +185,7 @@ fn a_broken_promise_is_restored_without_a_saving() {
             View::of(&alliance.state),
             &mut pool,
             lot,
-            crate::search::Means::PLAIN,
+            crate::search::AllowedMoves::PLAIN,
             &mut None,
         );
         alliance.plan(PlanKind::Repair, queued.unwrap().moves).unwrap();

@@ -2,7 +2,7 @@
 
 use super::plants::Continuation;
 use super::proposal::Proposal;
-use crate::search::{Means, Need, Way};
+use crate::search::{AllowedMoves, PlacementOption, PlacementRequest};
 use crate::view::View;
 use millpool_alliance::arrange::{Change, Layout, Lot};
 use millpool_alliance::lots::Whole;
@@ -57,10 +57,10 @@ struct Amendment<'a> {
     terms: &'a Terms,
 }
 
-/// A proposal, and the amended booking as a way; None while it has no place.
+/// A proposal, and the amended booking as an option; None while it has no place.
 struct Choice {
     proposal: Proposal,
-    way: Option<Way>,
+    option: Option<PlacementOption>,
 }
 
 impl Amendment<'_> {
@@ -112,25 +112,25 @@ impl Amendment<'_> {
 
     /// Whether the lots serve as they are. With the same dates the old promise stands, whatever is left of its reserve.
     fn is_enough(&self, kept: &Choice) -> bool {
-        let Some(way) = &kept.way else { return false };
+        let Some(option) = &kept.option else { return false };
         let old = &self.whole.first.order;
         let has_same_dates = (old.due, old.deadline) == (self.order.due, self.order.deadline);
 
         let agreed = self.state.agreement(self.whole.first.id);
         let has_new_objective = agreed.is_some_and(|agreed| agreed.objective != self.terms.objective);
-        let may_save_premium = !has_same_dates && way.premium_fen > 0;
+        let may_save_premium = !has_same_dates && option.premium_fen > 0;
         if has_new_objective || may_save_premium {
             return false;
         }
 
-        let is_planned_on_time = way.option.completes_at <= self.order.due;
-        way.promised_by <= self.order.due && is_planned_on_time
+        let is_planned_on_time = option.candidate.completes_at <= self.order.due;
+        option.promised_by <= self.order.due && is_planned_on_time
             || has_same_dates && is_planned_on_time && self.asks_for_no_more()
     }
 
     /// Whether a `found` place is worth leaving the `booked` one.
     fn is_better(&self, found: &Choice, booked: &Choice) -> bool {
-        let (Some(new), Some(old)) = (&found.way, &booked.way) else { return booked.way.is_none() };
+        let (Some(new), Some(old)) = (&found.option, &booked.option) else { return booked.option.is_none() };
 
         let was = self.whole.promise();
         let was_fen = was.price.total_fen() + self.state.agreed_overtime_fen(self.whole.first.id);
@@ -140,11 +140,12 @@ impl Amendment<'_> {
         }
 
         // The fee for freed time is part of the whole price.
-        let with_fee = |way: &Way, choice: &Choice| way.clone().with_fee(choice.proposal.fee_fen);
+        let with_fee =
+            |option: &PlacementOption, choice: &Choice| option.clone().with_fee(choice.proposal.fee_fen);
         let unlimited = Order { budget_fen: None, ..Order::clone(&self.order) };
         let terms = Terms { price_max_fen: None, ..self.terms.clone() };
-        let need = Need { terms: &terms, ..self.need(&unlimited) };
-        need.prefers(View::of(self.state), &with_fee(new, found), &with_fee(old, booked))
+        let request = PlacementRequest { terms: &terms, ..self.placement_request(&unlimited) };
+        request.prefers(View::of(self.state), &with_fee(new, found), &with_fee(old, booked))
     }
 
     /// Whether the buyer wants no more work, no sooner, and by no other means. That is never later or more expensive.
@@ -159,14 +160,18 @@ impl Amendment<'_> {
             && (self.terms.objective == Objective::Cheapest || Some(self.terms.objective) == agreed)
     }
 
-    fn need<'n>(&'n self, order: &'n Order) -> Need<'n> {
-        let means = Means { overtime: self.state.format() >= Format::V19, ..Means::of(order) };
-        let need = Need::new(order, self.terms, means);
+    fn placement_request<'n>(&'n self, order: &'n Order) -> PlacementRequest<'n> {
+        let allowed =
+            AllowedMoves { overtime: self.state.format() >= Format::V19, ..AllowedMoves::of(order) };
+        let request = PlacementRequest::new(order, self.terms, allowed);
 
         // A promise before the due date is worth keeping for the same work, but not worth a premium for more.
         let standing = self.state.standing_promise(self.whole, &self.order, self.terms);
         let standing = standing.filter(|_| self.order.is_within(&self.whole.order()));
-        Need { wanted_by: standing.map_or(need.wanted_by, |by| by.min(need.wanted_by)), ..need }
+        PlacementRequest {
+            wanted_by: standing.map_or(request.wanted_by, |by| by.min(request.wanted_by)),
+            ..request
+        }
     }
 
     fn kept(&self) -> Result<Choice, Refusal> {
@@ -186,9 +191,9 @@ impl Amendment<'_> {
             let share = (left * (lot.order.quantity - 1)).checked_div(booked).unwrap_or(left);
             left -= share;
             booked -= lot.order.quantity - 1;
-            let seats =
+            let assignments =
                 lot.steps.iter().map(|step| step.place.as_ref().map(|it| (it.machine.clone(), it.start)));
-            lots.push(Lot { quantity: 1 + share, placement: seats.collect::<Option<_>>()? });
+            lots.push(Lot { quantity: 1 + share, placement: assignments.collect::<Option<_>>()? });
         }
         self.choice(self.arrange(false, Layout { lots, ..Layout::default() })).ok()
     }
@@ -196,18 +201,18 @@ impl Amendment<'_> {
     /// Searches `planned`, which is the state as the new lots of `order` find it.
     fn searched(&self, planned: &State, order: &Order, keeps_lots: bool) -> Result<Choice, Refusal> {
         let Amendment { state, caller, whole, .. } = *self;
-        let command = |way: &Way| self.command(keeps_lots, way);
+        let command = |option: &PlacementOption| self.command(keeps_lots, option);
         let search = Continuation { state, planned, caller, whole, command: &command, gives_advice: true };
 
-        let way = search.best(self.need(order)).or_else(|refusal| {
+        let option = search.best(self.placement_request(order)).or_else(|refusal| {
             if !state.may_share_delivery(order, Some(whole.first.id)) {
                 return Err(refusal);
             }
             // The search prices a delivery of its own. The command has the limit, and may meet it by sharing one.
             let terms = Terms { price_max_fen: None, ..self.terms.clone() };
-            search.best(Need { terms: &terms, ..self.need(order) })
+            search.best(PlacementRequest { terms: &terms, ..self.placement_request(order) })
         })?;
-        self.choice(command(&way))
+        self.choice(command(&option))
     }
 
     fn arrange(&self, keeps_lots: bool, layout: Layout) -> Command {
@@ -221,16 +226,16 @@ impl Amendment<'_> {
         Command::Arrange { change, layout }
     }
 
-    fn command(&self, keeps_lots: bool, way: &Way) -> Command {
-        let command = self.arrange(keeps_lots, way.layout.clone());
+    fn command(&self, keeps_lots: bool, option: &PlacementOption) -> Command {
+        let command = self.arrange(keeps_lots, option.layout.clone());
         let had_overtime = !self.state.overtime_of(self.whole.first.id).is_empty();
-        if self.state.format() < Format::V19 || way.claims.is_empty() && !had_overtime {
+        if self.state.format() < Format::V19 || option.claims.is_empty() && !had_overtime {
             return command;
         }
 
         Command::of_way(ApplyWay {
             command,
-            claims: way.claims.clone(),
+            claims: option.claims.clone(),
             rescued: None,
             sub_lots: Vec::new(),
             times_queues: false,
@@ -238,11 +243,11 @@ impl Amendment<'_> {
     }
 
     fn choice(&self, command: Command) -> Result<Choice, Refusal> {
-        let claims = command.way().map(|way| way.claims.clone()).unwrap_or_default();
+        let claims = command.option().map(|option| option.claims.clone()).unwrap_or_default();
         let (proposal, after) = Proposal::with_state_after(self.state, self.caller, command)?;
-        let way = Whole::of(&proposal.lots)
-            .and_then(|whole| Way::of_booked(View::of(&after), whole, Vec::new(), claims));
+        let option = Whole::of(&proposal.lots)
+            .and_then(|whole| PlacementOption::of_booked(View::of(&after), whole, Vec::new(), claims));
 
-        Ok(Choice { proposal, way })
+        Ok(Choice { proposal, option })
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::notes::{self, Note};
 use crate::pool::{Pool, reserve};
-use crate::search::{self, Found, Means, Need, Way};
+use crate::search::{self, AllowedMoves, Found, PlacementOption, PlacementRequest};
 use crate::view::View;
 use millpool_alliance::arrange::{Change, Layout};
 use millpool_alliance::order::LOTS_MAX;
@@ -33,17 +33,19 @@ impl BookingRequest {
         BookingRequest { buyer: buyer.id.clone(), order, terms, quoted: None, hold_s: 0 }
     }
 
-    /// The command for the best way to book it, for benchmarks. Other work moves only if it `may_move`.
+    /// The command for the best option, for benchmarks. Other work moves only if it `may_move`.
     #[doc(hidden)]
     pub fn best_command(&self, state: &State, pool: &Pool, may_move: bool) -> Result<Command, Refusal> {
-        let need = self.need(Means { moves: may_move, ..Means::of(&self.order) });
-        let best = plan_booking(View::of(state), pool, &crate::operator(), self, need).ways?.swap_remove(0);
+        let request =
+            self.placement_request(AllowedMoves { moves: may_move, ..AllowedMoves::of(&self.order) });
+        let best =
+            plan_booking(View::of(state), pool, &crate::operator(), self, request).options?.swap_remove(0);
 
         Ok(self.command(best.layout, best.claims))
     }
 
-    pub(crate) fn need(&self, means: Means) -> Need<'_> {
-        Need::new(&self.order, &self.terms, means)
+    pub(crate) fn placement_request(&self, allowed: AllowedMoves) -> PlacementRequest<'_> {
+        PlacementRequest::new(&self.order, &self.terms, allowed)
     }
 
     /// The command that books it at these places.
@@ -79,7 +81,7 @@ impl BookingRequest {
 /// The result of a search, with what its buyer should know.
 pub(crate) struct Planned {
     /// Best first.
-    pub(crate) ways: Result<Vec<Way>, Refusal>,
+    pub(crate) options: Result<Vec<PlacementOption>, Refusal>,
     pub(crate) is_cut_short: bool,
     /// What more sub-lots than the order allows would achieve.
     pub(crate) advice: Option<Note>,
@@ -88,34 +90,36 @@ pub(crate) struct Planned {
 impl Planned {
     pub(super) fn of(found: Result<Found, Refusal>) -> Planned {
         let is_cut_short = found.as_ref().is_ok_and(|found| found.is_cut_short);
-        Planned { ways: found.map(|found| found.ways), is_cut_short, advice: None }
+        Planned { options: found.map(|found| found.options), is_cut_short, advice: None }
     }
 
     /// Adds the advice, if the order is late or refused.
-    pub(crate) fn with_advice(self, state: View<'_>, pool: &Pool, need: &Need<'_>) -> Planned {
-        let free = Order { machines_max: LOTS_MAX, ..need.order.clone() };
-        let best = self.ways.as_ref().ok().map(|ways| &ways[0]);
-        let may_help =
-            self.ways.as_ref().map_or_else(search::may_overcome, |ways| ways[0].promised_by > free.due);
-        if !may_help || free.lots_max() == need.order.lots_max() || state.format() < Format::V16 {
+    pub(crate) fn with_advice(self, state: View<'_>, pool: &Pool, request: &PlacementRequest<'_>) -> Planned {
+        let free = Order { machines_max: LOTS_MAX, ..request.order.clone() };
+        let best = self.options.as_ref().ok().map(|options| &options[0]);
+        let may_help = self
+            .options
+            .as_ref()
+            .map_or_else(search::may_overcome, |options| options[0].promised_by > free.due);
+        if !may_help || free.lots_max() == request.order.lots_max() || state.format() < Format::V16 {
             return self;
         }
 
-        let split = Need::new(&free, need.terms, Means::of(&free));
-        let helps = |way: &Way| {
-            way.layout.lots.len() as i64 > need.order.lots_max()
-                && best.is_none_or(|best| split.prefers(state, way, best))
+        let split = PlacementRequest::new(&free, request.terms, AllowedMoves::of(&free));
+        let helps = |option: &PlacementOption| {
+            option.layout.lots.len() as i64 > request.order.lots_max()
+                && best.is_none_or(|best| split.prefers(state, option, best))
         };
-        let way = search::in_sub_lots(state, pool, &split).filter(helps);
-        let advice = way
+        let option = search::in_sub_lots(state, pool, &split).filter(helps);
+        let advice = option
             .map(|it| notes::split_would_help(&free, it.layout.lots.len(), it.promised_by, it.price_fen()));
         Planned { advice, ..self }
     }
 
-    /// The ways with their notes, or the refusal with the advice.
-    pub(crate) fn into_result(self) -> Result<(Vec<Way>, Vec<Note>), Refusal> {
-        let ways = self.ways.map_err(|refusal| notes::advised(refusal, self.advice.as_ref()))?;
-        Ok((ways, self.advice.into_iter().chain(self.is_cut_short.then(notes::search_limit)).collect()))
+    /// The options with their notes, or the refusal with the advice.
+    pub(crate) fn into_result(self) -> Result<(Vec<PlacementOption>, Vec<Note>), Refusal> {
+        let options = self.options.map_err(|refusal| notes::advised(refusal, self.advice.as_ref()))?;
+        Ok((options, self.advice.into_iter().chain(self.is_cut_short.then(notes::search_limit)).collect()))
     }
 }
 
@@ -125,23 +129,31 @@ pub(crate) fn plan_booking(
     pool: &Pool,
     caller: &Caller,
     wanted: &BookingRequest,
-    need: Need<'_>,
+    request: PlacementRequest<'_>,
 ) -> Planned {
-    let is_valid =
-        |way: &Way| is_accepted(state, caller, wanted.command(way.layout.clone(), way.claims.clone()), way);
+    let is_valid = |option: &PlacementOption| {
+        is_accepted(state, caller, wanted.command(option.layout.clone(), option.claims.clone()), option)
+    };
     let confirmed = state.as_of(state.now() + wanted.hold_s);
 
-    let checked = state.check_order(need.order);
-    Planned::of(
-        checked.and_then(|()| search::plan(confirmed.view(), pool, &Need { is_valid: &is_valid, ..need })),
-    )
+    let checked = state.check_order(request.order);
+    Planned::of(checked.and_then(|()| {
+        search::plan(confirmed.view(), pool, &PlacementRequest { is_valid: &is_valid, ..request })
+    }))
 }
 
-/// Whether the state accepts the command of a way, and the work that moves for it leaves all reserves.
-pub(super) fn is_accepted(state: View<'_>, caller: &Caller, command: Command, way: &Way) -> bool {
+/// Whether the state accepts the command of an option, and the work that moves for it leaves all
+/// reserves.
+pub(super) fn is_accepted(
+    state: View<'_>,
+    caller: &Caller,
+    command: Command,
+    option: &PlacementOption,
+) -> bool {
     match state.after_command(caller, command) {
-        Ok((after, _)) => reserve::spenders(state, after.view(), &way.layout.moves).is_empty(),
-        // The ranking judges the limits. Other causes, such as a lack of credit, are reported when the way is committed.
+        Ok((after, _)) => reserve::spenders(state, after.view(), &option.layout.moves).is_empty(),
+        // The ranking judges the limits. Other causes, such as a lack of credit, are reported when
+        // the option is committed.
         Err(refusal) => !matches!(refusal.reason, Reason::PlacementConflict | Reason::PromiseWorsened),
     }
 }

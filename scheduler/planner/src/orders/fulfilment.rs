@@ -5,7 +5,7 @@ use super::remake::remake;
 use crate::notes::Note;
 use crate::pool::Pool;
 use crate::repair;
-use crate::search::Way;
+use crate::search::PlacementOption;
 use millpool_alliance::arrange::Layout;
 use millpool_alliance::fulfilment::{Act, Action, Fulfil};
 use millpool_alliance::{BookingId, Caller, Command, Entry, Order, Refusal, State};
@@ -57,15 +57,16 @@ pub fn repaired(mut state: State, booking: BookingId) -> State {
 }
 
 /// The notes of a quote under the fulfilment rules.
-pub fn notes(state: &State, buyer: &Caller, order: &Order, ways: &[Way]) -> Vec<Note> {
+pub fn notes(state: &State, buyer: &Caller, order: &Order, options: &[PlacementOption]) -> Vec<Note> {
     if state.policy().fulfilment.is_none() {
         return Vec::new();
     }
     let mut notes = vec![Note::new("SCOPE", scope(state, order))];
-    notes.extend(plant_notes(state, order, ways));
+    notes.extend(plant_notes(state, order, options));
     notes.extend(mass_note(order));
-    let seats = ways.iter().flat_map(|way| &way.option.seats);
-    let mut machines = seats.filter_map(|(id, _)| state.stations().get(id)).map(|station| &station.machine);
+    let assignments = options.iter().flat_map(|option| &option.candidate.seats);
+    let mut machines =
+        assignments.filter_map(|(id, _)| state.stations().get(id)).map(|station| &station.machine);
     let reviewing = machines.clone().filter(|machine| state.review_ends(order, machine).is_some());
     let plants: BTreeSet<String> = reviewing.map(|machine| state.plant_name(&machine.plant)).collect();
     if !plants.is_empty() {
@@ -160,10 +161,10 @@ fn scope(state: &State, order: &Order) -> Message {
 }
 
 /// The notes on a quote's plants: incomplete sites, and the areas that they deliver to.
-fn plant_notes(state: &State, order: &Order, ways: &[Way]) -> Vec<Note> {
+fn plant_notes(state: &State, order: &Order, options: &[PlacementOption]) -> Vec<Note> {
     let (mut incomplete, mut areas) = (BTreeSet::new(), BTreeSet::new());
-    let seats = ways.iter().flat_map(|way| way.option.seats.iter().zip(1..));
-    for ((machine, _), number) in seats.filter(|_| state.policy().fulfilment.is_some()) {
+    let assignments = options.iter().flat_map(|option| option.candidate.seats.iter().zip(1..));
+    for ((machine, _), number) in assignments.filter(|_| state.policy().fulfilment.is_some()) {
         let Some(plant) = state.stations().get(machine).map(|station| &station.machine.plant) else {
             continue;
         };

@@ -1,4 +1,5 @@
-//! The ways in: each builds a need for the search, and makes a response or a log entry of the result.
+//! The entry points: each builds a request for the search, and makes a response or a log entry of
+//! the result.
 
 mod amendment;
 mod booking;

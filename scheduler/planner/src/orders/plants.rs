@@ -2,7 +2,7 @@
 
 use super::booking::{Planned, is_accepted};
 use crate::pool::Pool;
-use crate::search::{self, Need, Way};
+use crate::search::{self, PlacementOption, PlacementRequest};
 use crate::view::View;
 use millpool_alliance::lots::Whole;
 use millpool_alliance::{Caller, Command, PlantId, Reason, Refusal, State};
@@ -14,26 +14,27 @@ pub(super) struct Continuation<'a> {
     pub(super) planned: &'a State,
     pub(super) caller: &'a Caller,
     pub(super) whole: Whole<'a>,
-    /// The command that applies a way.
-    pub(super) command: &'a dyn Fn(&Way) -> Command,
+    /// The command that applies an option.
+    pub(super) command: &'a dyn Fn(&PlacementOption) -> Command,
     /// Whether the caller could allow more sub-lots.
     pub(super) gives_advice: bool,
 }
 
 impl Continuation<'_> {
-    /// Widens the choice of plants until a way is on time. A plant that declined the old work is asked last.
-    pub(super) fn best(&self, need: Need<'_>) -> Result<Way, Refusal> {
+    /// Widens the choice of plants until an option is on time. A plant that declined the old work
+    /// is asked last.
+    pub(super) fn best(&self, request: PlacementRequest<'_>) -> Result<PlacementOption, Refusal> {
         let confirmed = self.planned.as_of(self.whole.first.hold_expires_at);
         let planned = View::of(&confirmed);
         let pool = Pool::new(planned, self.state.now());
 
-        let mut best: Option<Way> = None;
+        let mut best: Option<PlacementOption> = None;
         let mut refusal = only_barred_plants();
         for excluded in self.exclusions() {
-            match self.without(planned, &pool, need, excluded) {
-                Ok(way) if search::is_on_time(planned, &need, &way.forecast) => return Ok(way),
-                Ok(way) if best.as_ref().is_none_or(|best| need.prefers(planned, &way, best)) => {
-                    best = Some(way)
+            match self.without(planned, &pool, request, excluded) {
+                Ok(option) if search::is_on_time(planned, &request, &option.forecast) => return Ok(option),
+                Ok(option) if best.as_ref().is_none_or(|best| request.prefers(planned, &option, best)) => {
+                    best = Some(option)
                 }
                 Ok(_) => {}
                 Err(last) => refusal = last,
@@ -43,7 +44,7 @@ impl Continuation<'_> {
         best.ok_or_else(|| match refusal.reason {
             // It blames `excluded_plants`, which the buyer did not fill.
             Reason::NoEligibleMachine => {
-                let own = pool.order_job(planned, need.order, need.terms).err();
+                let own = pool.order_job(planned, request.order, request.terms).err();
                 own.filter(|own| own.reason == refusal.reason).unwrap_or_else(only_barred_plants)
             }
             _ => refusal,
@@ -73,17 +74,24 @@ impl Continuation<'_> {
         &self,
         planned: View<'_>,
         pool: &Pool,
-        need: Need<'_>,
+        request: PlacementRequest<'_>,
         excluded: Vec<PlantId>,
-    ) -> Result<Way, Refusal> {
-        let mut order = need.order.clone();
+    ) -> Result<PlacementOption, Refusal> {
+        let mut order = request.order.clone();
         order.excluded_plants.extend(excluded);
-        let is_valid = |way: &Way| is_accepted(View::of(self.state), self.caller, (self.command)(way), way);
-        let need = Need { order: &order, staying: Some(self.whole.first.id), is_valid: &is_valid, ..need };
+        let is_valid = |option: &PlacementOption| {
+            is_accepted(View::of(self.state), self.caller, (self.command)(option), option)
+        };
+        let request = PlacementRequest {
+            order: &order,
+            staying: Some(self.whole.first.id),
+            is_valid: &is_valid,
+            ..request
+        };
 
-        let mut found = Planned::of(search::plan(planned, pool, &need));
-        if self.gives_advice && found.ways.is_err() {
-            found = found.with_advice(planned, pool, &need);
+        let mut found = Planned::of(search::plan(planned, pool, &request));
+        if self.gives_advice && found.options.is_err() {
+            found = found.with_advice(planned, pool, &request);
         }
         Ok(found.into_result()?.0.swap_remove(0))
     }

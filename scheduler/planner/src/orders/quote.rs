@@ -1,9 +1,9 @@
-//! Quotes: the best way for each objective, and a few between them.
+//! Quotes: the best option for each objective, and a few between them.
 
 use super::booking::{BookingRequest, plan_booking};
 use crate::notes::{self, Note};
 use crate::pool::Pool;
-use crate::search::{self, Candidate, Means, Need, OPTIONS_MAX, Way};
+use crate::search::{self, AllowedMoves, Candidate, OPTIONS_MAX, PlacementOption, PlacementRequest};
 use crate::view::View;
 use millpool_alliance::{Caller, Objective, Order, Refusal, Terms};
 use std::sync::Arc;
@@ -25,7 +25,7 @@ pub struct Offers {
     /// The alliance's clock.
     pub now: i64,
     /// Soonest first.
-    pub ways: Vec<Way>,
+    pub options: Vec<PlacementOption>,
     /// Notes from the search.
     pub notes: Vec<Note>,
     /// False if only the fast path was tried, and the full search may find more.
@@ -33,63 +33,66 @@ pub struct Offers {
 }
 
 impl Offers {
-    /// The options that are worth showing of some `ranked` ways. They include what a booking without a quote gets.
-    fn of(state: View<'_>, order: &Order, mut ranked: Vec<Way>) -> Offers {
-        mark(&mut ranked, Objective::Fastest, |way| (way.weighed_promise(), way.price_fen()));
-        mark(&mut ranked, Objective::Cheapest, |way| (way.price_fen(), 0));
-        mark(&mut ranked, Objective::Greenest, |way| (way.option.carbon.total_g(), way.price_fen()));
+    /// The `ranked` options that are worth showing. They include what a booking without a quote
+    /// gets.
+    fn of(state: View<'_>, order: &Order, mut ranked: Vec<PlacementOption>) -> Offers {
+        mark(&mut ranked, Objective::Fastest, |option| (option.weighed_promise(), option.price_fen()));
+        mark(&mut ranked, Objective::Cheapest, |option| (option.price_fen(), 0));
+        mark(&mut ranked, Objective::Greenest, |option| {
+            (option.candidate.carbon.total_g(), option.price_fen())
+        });
         while ranked.len() > OPTIONS_MAX
-            && let Some(worst) = ranked.iter().rposition(|way| way.option.best_for.is_empty())
+            && let Some(worst) = ranked.iter().rposition(|option| option.candidate.best_for.is_empty())
         {
             ranked.remove(worst);
         }
 
         promise_early(state, order, &mut ranked);
 
-        ranked.sort_by_key(|way| (way.option.completes_at, way.price_fen()));
-        let moves_work = ranked.iter().any(|way| !way.layout.moves.is_empty());
+        ranked.sort_by_key(|option| (option.candidate.completes_at, option.price_fen()));
+        let moves_work = ranked.iter().any(|option| !option.layout.moves.is_empty());
         let notes = moves_work.then(notes::moved_other_work).into_iter().collect();
-        Offers { now: state.now(), ways: ranked, notes, is_final: true }
+        Offers { now: state.now(), options: ranked, notes, is_final: true }
     }
 
     /// The released form, for offers without overtime.
     pub(crate) fn into_quoted(self) -> Quoted {
-        let options = self.ways.into_iter().map(|way| (way.option, way.promised_by)).collect();
+        let options = self.options.into_iter().map(|option| (option.candidate, option.promised_by)).collect();
         Quoted { now: self.now, options, notes: self.notes }
     }
 }
 
 /// Gives the options that are bought for their speed their soonest promise, in place of the due date.
-fn promise_early(state: View<'_>, order: &Order, ranked: &mut [Way]) {
+fn promise_early(state: View<'_>, order: &Order, ranked: &mut [PlacementOption]) {
     let fastest = Terms { objective: Objective::Fastest, ..Terms::default() };
     let plain = (0..ranked.len()).filter(|&k| ranked[k].is_plain());
     let fastest_plain = plain.min_by_key(|&k| (ranked[k].weighed_promise(), ranked[k].price_fen()));
 
-    for (k, way) in ranked.iter_mut().enumerate() {
-        let has_paid_means = !way.claims.is_empty() || way.layout.lots.len() > 1;
-        let is_for_speed = way.option.best_for.contains(&Objective::Fastest)
+    for (k, option) in ranked.iter_mut().enumerate() {
+        let has_paid_means = !option.claims.is_empty() || option.layout.lots.len() > 1;
+        let is_for_speed = option.candidate.best_for.contains(&Objective::Fastest)
             || fastest_plain == Some(k)
             || (has_paid_means && k > 0);
         if is_for_speed {
-            way.promised_by = state.promise_for(order, &fastest, &way.forecast);
+            option.promised_by = state.promise_for(order, &fastest, &option.forecast);
         }
     }
 }
 
-fn mark(ways: &mut [Way], objective: Objective, key: fn(&Way) -> (i64, i64)) {
-    if let Some(best) = ways.iter_mut().min_by_key(|way| key(way)) {
+fn mark(options: &mut [PlacementOption], objective: Objective, key: fn(&PlacementOption) -> (i64, i64)) {
+    if let Some(best) = options.iter_mut().min_by_key(|option| key(option)) {
         best.option.best_for.push(objective);
     }
 }
 
 /// The options of one lot in free time, at `now`.
 pub(crate) fn plain_offers(state: View<'_>, pool: &Pool, order: &Order, now: i64) -> Result<Offers, Refusal> {
-    of_one_lot(state, pool, order, now, Means::PLAIN)
+    of_one_lot(state, pool, order, now, AllowedMoves::PLAIN)
 }
 
 /// The same with overtime.
 pub(crate) fn fast_offers(state: View<'_>, pool: &Pool, order: &Order, now: i64) -> Result<Offers, Refusal> {
-    of_one_lot(state, pool, order, now, Means::QUICK)
+    of_one_lot(state, pool, order, now, AllowedMoves::QUICK)
 }
 
 fn of_one_lot(
@@ -97,7 +100,7 @@ fn of_one_lot(
     pool: &Pool,
     order: &Order,
     now: i64,
-    means: Means,
+    allowed: AllowedMoves,
 ) -> Result<Offers, Refusal> {
     // New work starts after the time that its entry would have, which is later than the last entry's.
     let later = state.as_of(now);
@@ -105,8 +108,12 @@ fn of_one_lot(
     state.check_order(order)?;
 
     let terms = Terms::default();
-    let found = search::plan(state, pool, &Need { lists_options: true, ..Need::new(order, &terms, means) })?;
-    Ok(Offers { is_final: found.is_ordinary, ..Offers::of(state, order, found.ways) })
+    let found = search::plan(
+        state,
+        pool,
+        &PlacementRequest { lists_options: true, ..PlacementRequest::new(order, &terms, allowed) },
+    )?;
+    Ok(Offers { is_final: found.is_ordinary, ..Offers::of(state, order, found.options) })
 }
 
 /// The options of the full search.
@@ -114,16 +121,16 @@ pub(crate) fn offers(
     state: View<'_>,
     caller: &Caller,
     order: &Order,
-    means: Means,
+    allowed: AllowedMoves,
 ) -> Result<Offers, Refusal> {
     let wanted = BookingRequest::new(caller, Arc::new(order.clone()), Terms::default());
-    let need = Need { lists_options: true, ..wanted.need(means) };
+    let request = PlacementRequest { lists_options: true, ..wanted.placement_request(allowed) };
 
     let pool = Pool::new(state, state.now());
-    let planned = plan_booking(state, &pool, caller, &wanted, need).with_advice(state, &pool, &need);
-    let (ways, notes) = planned.into_result()?;
+    let planned = plan_booking(state, &pool, caller, &wanted, request).with_advice(state, &pool, &request);
+    let (options, notes) = planned.into_result()?;
 
-    let mut offers = Offers::of(state, order, ways);
+    let mut offers = Offers::of(state, order, options);
     offers.notes.extend(notes);
     Ok(offers)
 }

@@ -2,7 +2,7 @@
 
 use super::plants::Continuation;
 use super::proposal::Proposal;
-use crate::search::{Means, Need, Way};
+use crate::search::{AllowedMoves, PlacementOption, PlacementRequest};
 use millpool_alliance::arrange::Change;
 use millpool_alliance::lots::Whole;
 use millpool_alliance::{BookingId, Caller, Command, Format, Refusal, State, Terms};
@@ -21,12 +21,14 @@ pub fn remake(state: &State, caller: &Caller, booking: BookingId) -> Result<Prop
 
     // A remake adds nothing to the price, so nobody has accepted a premium for it.
     let terms = Terms::default();
-    let need = Need::new(&order, &terms, Means::in_regular_time(&order));
-    let need = Need { wanted_by: order.due.max(whole.promise().by), ..need };
+    let request = PlacementRequest::new(&order, &terms, AllowedMoves::in_regular_time(&order));
+    let request = PlacementRequest { wanted_by: order.due.max(whole.promise().by), ..request };
 
     let planned = &state.continuing(booking, &order, true);
-    let command =
-        |way: &Way| Command::Arrange { change: Change::Remake { booking }, layout: way.layout.clone() };
+    let command = |option: &PlacementOption| Command::Arrange {
+        change: Change::Remake { booking },
+        layout: option.layout.clone(),
+    };
     let search = Continuation { state, planned, caller, whole, command: &command, gives_advice: false };
-    Proposal::of(state, caller, command(&search.best(need)?))
+    Proposal::of(state, caller, command(&search.best(request)?))
 }

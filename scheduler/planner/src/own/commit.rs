@@ -3,7 +3,7 @@
 use super::catch_up::{self, CatchUp, Remedies};
 use super::rebase::{self, Base};
 use super::search::{Candidate, Effort, Search};
-use super::{Draft, OwnRequest, REPAIR_EVERY_S, breaks_preview, room, turns};
+use super::{Draft, OwnRequest, REPAIR_EVERY_S, breaks_preview, room, sequence};
 use crate::consensus::{self, Offload};
 use crate::list::{Control, acquire};
 use crate::requests::handle::{Handle, WeakHandle};
@@ -167,7 +167,7 @@ impl Preview {
         let plants = previewed.plants(shown.book);
         let mut edit = Edit { moves: Vec::new(), waits: Vec::new(), ..previewed.clone() };
         edit.machines = shown.book.machines.iter().map(|machine| machine.id.clone()).collect();
-        edit.seats = turns::of(&shown)
+        edit.seats = sequence::of(&shown)
             .iter()
             .filter(|it| plants.contains(&it.of.order.plant))
             .map(|it| it.seat())

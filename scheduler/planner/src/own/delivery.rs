@@ -4,7 +4,7 @@
 //! work's latest place, plus a tolerance. Each tolerance gives one plan, and the state machine says whom that plan delays.
 
 use super::search::{Candidate, Effort, Search};
-use super::turns::{self, Turn};
+use super::sequence::{self, QueuedStep};
 use super::{catch_up, splits};
 use crate::list::Control;
 use crate::view::View;
@@ -101,10 +101,10 @@ pub fn after_purchase(state: &State, edit: Edit) -> Edit {
     let Ok(linked) = search.judge(edit.clone()) else { return edit };
 
     let first = (bought.from_step + bought.step_count) as usize;
-    let mut turns = turns::of(&linked.own());
-    turns.sort_by_key(|turn| turn.of.record.number == bought.number && turn.k >= first);
+    let mut sequence = sequence::of(&linked.own());
+    sequence.sort_by_key(|step| step.of.record.number == bought.number && step.k >= first);
     let fitted =
-        search.in_turns(&linked, &turns).and_then(|last| fit(&search, last, bought.number, first, 0));
+        search.with_sequence(&linked, &sequence).and_then(|last| fit(&search, last, bought.number, first, 0));
 
     fitted.filter(|it| it.score <= linked.score).map_or(edit, |it| it.edit)
 }
@@ -128,9 +128,9 @@ impl Fitter<'_> {
     fn all(&self, appended: &Candidate) -> Vec<Delivery> {
         let own = appended.own();
         let of = new_order(&own);
-        let ways = splits::of_order(&own, of).into_iter();
+        let options = splits::of_order(&own, of).into_iter();
         let split =
-            ways.filter_map(|splits| self.search.judge(Edit { splits, ..appended.edit.clone() }).ok());
+            options.filter_map(|splits| self.search.judge(Edit { splits, ..appended.edit.clone() }).ok());
 
         let mut all: Vec<Delivery> = Vec::new();
         for start in [appended.clone()].into_iter().chain(split) {
@@ -238,16 +238,16 @@ fn fit_run(search: &Search<'_>, plan: &Candidate, unfitted: &[usize], tolerance_
     });
     let (place, machine) = places.min_by_key(|(place, _)| place.end)?;
 
-    let mut turns = turns::of(&own);
-    turns.retain(|turn| !unfitted.contains(&own.task_index(turn.of, turn.k)));
-    let is_ahead = |turn: &Turn<'_>| {
-        let task = turn.task();
-        (1..=place.start).contains(&if turn.machine == machine { task.end } else { task.start })
+    let mut sequence = sequence::of(&own);
+    sequence.retain(|step| !unfitted.contains(&own.task_index(step.of, step.k)));
+    let is_ahead = |step: &QueuedStep<'_>| {
+        let task = step.task();
+        (1..=place.start).contains(&if step.machine == machine { task.end } else { task.start })
     };
-    turns.sort_by_key(|turn| !is_ahead(turn));
-    turns.insert(turns.partition_point(is_ahead), Turn { of, k, machine });
+    sequence.sort_by_key(|step| !is_ahead(step));
+    sequence.insert(sequence.partition_point(is_ahead), QueuedStep { of, k, machine });
 
-    search.in_turns(plan, &turns)
+    search.with_sequence(plan, &sequence)
 }
 
 /// The first place for a run of the order `of` on its `task`'s machine.

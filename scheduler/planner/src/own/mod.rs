@@ -12,12 +12,12 @@ mod problem;
 mod rebase;
 mod room;
 mod search;
+mod sequence;
 mod splits;
 mod steady;
 mod stops;
 #[cfg(test)]
 mod tests;
-mod turns;
 
 pub(crate) use commit::repair_in_background;
 pub use commit::{Preview, search_time};

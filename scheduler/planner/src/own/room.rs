@@ -133,8 +133,8 @@ fn placed_again(search: &Search<'_>, ideal: &Candidate, first: TakenBack) -> Opt
     safe.take(3).find_map(|placement| {
         let mut edit = ideal.edit.clone();
         edit.taken_back.retain(|taken| taken.booking != lot.id);
-        let seats = (first.operation..).zip(pool.seats(placement));
-        edit.moves.extend(seats.map(|(operation, (machine, start))| PoolMove {
+        let assignments = (first.operation..).zip(pool.seats(placement));
+        edit.moves.extend(assignments.map(|(operation, (machine, start))| PoolMove {
             booking: lot.id,
             operation,
             machine,

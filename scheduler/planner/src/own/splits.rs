@@ -56,12 +56,12 @@ fn is_pinned(own: &OwnPlan<'_>, of: OrderView<'_>, k: usize) -> bool {
 
 /// The different ways to split one order's steps, with the fewest runs first.
 pub(super) fn of_order<'a>(own: &OwnPlan<'a>, of: OrderView<'a>) -> Vec<Vec<Split>> {
-    let way = |runs| (0..of.route.len()).filter_map(|k| split_of(own, of, k, runs)).collect();
-    let mut ways: Vec<Vec<Split>> = RUNS.into_iter().map(way).collect();
+    let option = |runs| (0..of.route.len()).filter_map(|k| split_of(own, of, k, runs)).collect();
+    let mut options: Vec<Vec<Split>> = RUNS.into_iter().map(option).collect();
 
-    ways.retain(|splits| !splits.is_empty());
-    ways.dedup();
-    ways
+    options.retain(|splits| !splits.is_empty());
+    options.dedup();
+    options
 }
 
 /// Splits the steps of late orders further while that helps.

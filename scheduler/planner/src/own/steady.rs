@@ -2,7 +2,7 @@
 //! next day's, or gives the best plan that the search finds.
 
 use super::search::{Candidate, Search};
-use super::turns::{self, Turn};
+use super::sequence::{self, QueuedStep};
 use millpool_alliance::own::{OrderView, OwnChange, OwnPlan, OwnStatus, Task};
 use std::collections::BTreeMap;
 
@@ -81,39 +81,39 @@ impl<'a> Steady<'a> {
     }
 
     /// A step's start before the change. Exports drop steps from the front of a route, so it is counted from the end.
-    fn old_start(&self, turn: &Turn<'_>) -> Option<i64> {
-        let was = self.before.numbered(turn.of.record.number)?;
-        let k = (was.route.len() + turn.k).checked_sub(turn.of.route.len())?;
+    fn old_start(&self, step: &QueuedStep<'_>) -> Option<i64> {
+        let was = self.before.numbered(step.of.record.number)?;
+        let k = (was.route.len() + step.k).checked_sub(step.of.route.len())?;
         was.route[k].window().map(|place| place.start)
     }
 
     /// Lets other work go ahead of the orders whose parts are now late; None if there are none.
     fn without_waiting_for_parts(&self) -> Option<Candidate> {
         let own = self.kept.own();
-        let mut turns = turns::of(&own);
+        let mut sequence = sequence::of(&own);
         let mut delays: BTreeMap<usize, i64> = BTreeMap::new();
 
-        for turn in &turns {
-            if !delays.contains_key(&turn.of.index) {
+        for step in &sequence {
+            if !delays.contains_key(&step.of.index) {
                 let linked =
-                    own.book.predecessors(turn.of.index).filter_map(|(other, _)| delays.get(&other).copied());
-                let delay_s = linked.fold(self.parts_delay_s(&own, turn).unwrap_or(0), i64::max);
-                delays.insert(turn.of.index, delay_s);
+                    own.book.predecessors(step.of.index).filter_map(|(other, _)| delays.get(&other).copied());
+                let delay_s = linked.fold(self.parts_delay_s(&own, step).unwrap_or(0), i64::max);
+                delays.insert(step.of.index, delay_s);
             }
         }
         if delays.values().all(|delay_s| *delay_s == 0) {
             return None;
         }
 
-        turns.sort_by_cached_key(|turn| {
-            self.old_start(turn).map_or(i64::MAX, |start| start + delays[&turn.of.index])
+        sequence.sort_by_cached_key(|step| {
+            self.old_start(step).map_or(i64::MAX, |start| start + delays[&step.of.index])
         });
-        self.search.in_turns(&self.kept, &turns)
+        self.search.with_sequence(&self.kept, &sequence)
     }
 
-    fn parts_delay_s(&self, own: &OwnPlan<'_>, turn: &Turn<'_>) -> Option<i64> {
-        let ready = own.supplied_at(turn.of).max(own.after_started_step(turn.of, turn.k, turn.task()))?;
-        let start = self.old_start(turn)?;
+    fn parts_delay_s(&self, own: &OwnPlan<'_>, step: &QueuedStep<'_>) -> Option<i64> {
+        let ready = own.supplied_at(step.of).max(own.after_started_step(step.of, step.k, step.task()))?;
+        let start = self.old_start(step)?;
 
         (ready > start.max(self.kept.edit.from) + PATIENCE_S).then_some(ready - start)
     }
@@ -121,17 +121,17 @@ impl<'a> Steady<'a> {
     /// The `searched` plan after the next day's steps, which stay as they are.
     fn with_firm_start(&self, searched: &Candidate) -> Option<Candidate> {
         let until = self.search.state.now() + FIRM_S;
-        let mut turns = turns::of(&self.kept.own());
-        turns.retain(|turn| self.old_start(turn).is_some() && (1..until).contains(&turn.task().start));
+        let mut sequence = sequence::of(&self.kept.own());
+        sequence.retain(|step| self.old_start(step).is_some() && (1..until).contains(&step.task().start));
 
-        let is_firm = |later: &Turn<'_>| {
-            turns.iter().any(|it| it.of.record.number == later.of.record.number && it.k == later.k)
+        let is_firm = |later: &QueuedStep<'_>| {
+            sequence.iter().any(|it| it.of.record.number == later.of.record.number && it.k == later.k)
         };
-        let later: Vec<_> = turns::of(&searched.own()).into_iter().filter(|turn| !is_firm(turn)).collect();
-        turns.extend(later);
+        let later: Vec<_> = sequence::of(&searched.own()).into_iter().filter(|step| !is_firm(step)).collect();
+        sequence.extend(later);
 
         let mut base = searched.clone();
         base.edit.stops.clear();
-        self.search.in_turns(&base, &turns)
+        self.search.with_sequence(&base, &sequence)
     }
 }

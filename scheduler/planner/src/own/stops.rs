@@ -1,7 +1,7 @@
 //! Interrupting running steps: to get off a broken machine, or to make way for a more urgent order or a pin.
 
 use super::search::{Candidate, Search};
-use super::{makes_late, turns};
+use super::{makes_late, sequence};
 use millpool_alliance::Format;
 use millpool_alliance::own::{Edit, OrderView, OwnPlan, OwnStatus, Stage, Stop};
 
@@ -121,10 +121,11 @@ fn off_broken_machines(search: &Search<'_>, plan: &Candidate) -> Candidate {
 
 fn moved_to(search: &Search<'_>, plan: &Candidate, stop: Stop, machine: u32) -> Option<Candidate> {
     let own = plan.own();
-    let mut turns = turns::of(&own);
-    turns.insert(0, turns::Turn { of: own.numbered(stop.number)?, k: stop.step as usize, machine });
+    let mut sequence = sequence::of(&own);
+    sequence
+        .insert(0, sequence::QueuedStep { of: own.numbered(stop.number)?, k: stop.step as usize, machine });
 
     let mut stopped = plan.clone();
     stopped.edit.stops.push(stop);
-    search.in_turns(&stopped, &turns)
+    search.with_sequence(&stopped, &sequence)
 }

@@ -42,9 +42,15 @@ impl<'a> Draft<'a> {
         machines.into_iter().for_each(|machine| self.publish(machine));
     }
 
-    /// Puts a lot's operations, from index `from` on, into these seats.
-    pub(crate) fn occupy(&mut self, id: BookingId, order: &Order, from: usize, seats: &[(MachineId, i64)]) {
-        for (k, (machine, start)) in (from..).zip(seats) {
+    /// Puts a lot's operations, from index `from` on, into these assignments.
+    pub(crate) fn occupy(
+        &mut self,
+        id: BookingId,
+        order: &Order,
+        from: usize,
+        assignments: &[(MachineId, i64)],
+    ) {
+        for (k, (machine, start)) in (from..).zip(assignments) {
             let Some(station) = self.station(machine) else { continue };
             station.put(Occupation::of(
                 (id, k as u32),
@@ -54,7 +60,7 @@ impl<'a> Draft<'a> {
                 *start,
             ));
         }
-        let machines: BTreeSet<&MachineId> = seats.iter().map(|(machine, _)| machine).collect();
+        let machines: BTreeSet<&MachineId> = assignments.iter().map(|(machine, _)| machine).collect();
         machines.into_iter().for_each(|machine| self.publish(machine));
     }
 

@@ -255,7 +255,7 @@ impl Pool {
         if freedom == Freedom::Unfrozen && booking.is_greenest {
             self.keep_green(step, &mut modes);
         }
-        self.follow_part(state, booking, k, freedom, &mut modes);
+        self.restrict_to_part_location(state, booking, k, freedom, &mut modes);
         self.restrict_booked(state, booking, k, freedom == Freedom::Unfrozen, &mut modes);
         (!modes.is_empty()).then(|| self.op(operation, modes, None))
     }
@@ -263,7 +263,7 @@ impl Pool {
     /// Restricts a step to where its part can be. The part left for this step's plant when the previous step finished.
     /// Optimisation does not redirect it. A repair allows for a trip from either plant, because it may not have left yet.
     /// `agreements` does the same for the material of a first step.
-    fn follow_part(
+    fn restrict_to_part_location(
         &self,
         state: View<'_>,
         booking: &Booking,

@@ -315,8 +315,8 @@ impl Pool {
 
     /// The moves of a lot's operations from index `from` on to a placement.
     pub(crate) fn moves(&self, booking: BookingId, from: usize, placement: &solver::Placement) -> Vec<Move> {
-        let seats = (from as u32..).zip(self.seats(placement));
-        seats.map(|(operation, (machine, start))| Move { booking, operation, machine, start }).collect()
+        let assignments = (from as u32..).zip(self.seats(placement));
+        assignments.map(|(operation, (machine, start))| Move { booking, operation, machine, start }).collect()
     }
 }
 

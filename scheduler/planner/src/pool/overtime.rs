@@ -11,7 +11,7 @@ pub(super) fn calls(state: View<'_>, station: &Station) -> Vec<Window> {
 }
 
 impl Pool {
-    /// The overtime that a machine's work has as room for overruns.
+    /// The overtime that a machine's work has as a buffer for overruns.
     pub(super) fn spare_overtime(&self, m: usize) -> Option<Windows> {
         if self.calls[m].is_empty() {
             return None;

@@ -32,7 +32,7 @@ pub(crate) fn check_untouched(
 }
 
 /// Whether new work may start at all of these machines and times.
-pub(crate) fn takes(state: View<'_>, seats: &[(MachineId, i64)]) -> bool {
+pub(crate) fn takes(state: View<'_>, assignments: &[(MachineId, i64)]) -> bool {
     let takes = |(machine, start): &(MachineId, i64)| {
         state.stations().get(machine).is_some_and(|station| {
             let is_too_soon = |soon: Window| (soon.start..soon.end).contains(start);
@@ -40,5 +40,5 @@ pub(crate) fn takes(state: View<'_>, seats: &[(MachineId, i64)]) -> bool {
                 && !station.too_soon(state.now()).any(is_too_soon)
         })
     };
-    seats.iter().all(takes)
+    assignments.iter().all(takes)
 }

@@ -1,7 +1,8 @@
 //! Reserves in planning: placements that can be promised at the policy's service level, and moves that leave other promises theirs.
 //!
-//! The solver's times are exact, and the alliance's forecast judges its placements. A placement that ends at closing time or
-//! has no time between its operations needs a long reserve, so the searches also try it with room for overruns.
+//! The solver's times are exact, and the alliance's forecast judges its placements. A placement
+//! that ends at closing time or has no time between its operations needs a long reserve, so the
+//! searches also try it with a buffer for overruns.
 
 use crate::pool::Pool;
 use crate::view::View;
@@ -12,33 +13,34 @@ use millpool_solver::{self as solver, Job, Placement};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// Rooms for overruns, in percent of the standard deviation of an operation's time.
-const ROOMS_PERCENT: [i64; 3] = [0, 100, 220];
+/// Buffers for overruns, in percent of the standard deviation of an operation's time.
+const BUFFERS_PERCENT: [i64; 3] = [0, 100, 220];
 /// A broken promise weighs as much as this much tardiness.
 pub(crate) const BROKEN_PROMISE_HOURS: i64 = 200;
 /// Most placements of one search that get a forecast.
 pub(crate) const FORECASTS_MAX: usize = 16;
 
-/// The rooms for overruns that are tried, in thousandths of each operation's time.
-pub(crate) fn rooms(state: View<'_>) -> impl Iterator<Item = i64> + use<> {
+/// The buffers for overruns that are tried, in thousandths of each operation's time.
+pub(crate) fn buffers(state: View<'_>) -> impl Iterator<Item = i64> + use<> {
     let spread = state.forecast_spread_permille();
-    ROOMS_PERCENT.into_iter().map(move |percent| spread * percent / 100)
+    BUFFERS_PERCENT.into_iter().map(move |percent| spread * percent / 100)
 }
 
-/// The same for a promise, which gains nothing from room without a service level.
-pub(crate) fn useful_rooms(state: View<'_>) -> impl Iterator<Item = i64> + use<> {
-    rooms(state).take(if state.service_level_bp().is_some() { ROOMS_PERCENT.len() } else { 1 })
+/// The same for a promise, which gains nothing from a buffer without a service level.
+pub(crate) fn useful_buffers(state: View<'_>) -> impl Iterator<Item = i64> + use<> {
+    buffers(state).take(if state.service_level_bp().is_some() { BUFFERS_PERCENT.len() } else { 1 })
 }
 
-/// The placements of `job` that `search` finds if each operation is followed by `room` thousandths of its time.
-pub(crate) fn with_room(
+/// The placements of `job` that `search` finds if each operation is followed by `buffer`
+/// thousandths of its time.
+pub(crate) fn with_buffer(
     pool: &Pool,
     job: &Job,
-    room: i64,
+    buffer: i64,
     cost: solver::Cost,
     search: impl Fn(&Job) -> Vec<Placement>,
 ) -> Vec<Placement> {
-    if room == 0 {
+    if buffer == 0 {
         return search(job);
     }
     let mut longer = job.clone();
@@ -46,7 +48,7 @@ pub(crate) fn with_room(
         .ops
         .iter_mut()
         .flat_map(|op| &mut op.modes)
-        .for_each(|mode| mode.duration += mode.duration * room / 1000);
+        .for_each(|mode| mode.duration += mode.duration * buffer / 1000);
     let shorten = |found: Placement| {
         let mut pinned = job.clone();
         for (op, step) in pinned.ops.iter_mut().zip(&found.steps) {

@@ -3,7 +3,7 @@
 pub use crate::search::may_overcome;
 
 use crate::pool::Pool;
-use crate::search::{self, Means, Need, Way};
+use crate::search::{self, AllowedMoves, PlacementOption, PlacementRequest};
 use crate::view::View;
 use millpool_alliance::arrange::Layout;
 use millpool_alliance::order::LOTS_MAX;
@@ -21,8 +21,12 @@ pub struct Fit {
 }
 
 impl Fit {
-    pub(super) fn of(way: Way) -> Fit {
-        Fit { completes_at: way.option.completes_at, price_fen: way.price_fen(), layout: way.layout }
+    pub(super) fn of(option: PlacementOption) -> Fit {
+        Fit {
+            completes_at: option.candidate.completes_at,
+            price_fen: option.price_fen(),
+            layout: option.layout,
+        }
     }
 
     /// Whether it is one lot, with nothing moved.
@@ -40,10 +44,13 @@ pub fn best(
     terms: &Terms,
     is_valid: &dyn Fn(&Layout) -> bool,
 ) -> Result<Fit, Refusal> {
-    let is_valid = |way: &Way| is_valid(&way.layout);
-    let need = Need { is_valid: &is_valid, ..Need::new(order, terms, Means::in_regular_time(order)) };
+    let is_valid = |option: &PlacementOption| is_valid(&option.layout);
+    let request = PlacementRequest {
+        is_valid: &is_valid,
+        ..PlacementRequest::new(order, terms, AllowedMoves::in_regular_time(order))
+    };
 
-    Ok(Fit::of(search::plan(View::of(state), pool, &need)?.best()))
+    Ok(Fit::of(search::plan(View::of(state), pool, &request)?.best()))
 }
 
 /// What more sub-lots than `order` allows would achieve, if they beat the `found` layout.

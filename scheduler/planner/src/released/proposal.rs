@@ -6,7 +6,7 @@ use super::arrange::Fit;
 use crate::notes::Note;
 use crate::orders::{self, BookingRequest, Quoted};
 use crate::pool::Pool;
-use crate::search::Means;
+use crate::search::AllowedMoves;
 use crate::view::View;
 use millpool_alliance::{Caller, Order, Refusal, State};
 
@@ -22,13 +22,17 @@ pub struct Searched {
 pub fn booking(state: &State, caller: &Caller, wanted: &BookingRequest) -> Searched {
     let state = View::of(state);
     let pool = Pool::new(state, state.now());
-    let need = wanted.need(Means::in_regular_time(&wanted.order));
+    let request = wanted.placement_request(AllowedMoves::in_regular_time(&wanted.order));
 
-    let planned = orders::plan_booking(state, &pool, caller, wanted, need).with_advice(state, &pool, &need);
-    Searched { fit: planned.ways.map(|mut ways| Fit::of(ways.swap_remove(0))), advice: planned.advice }
+    let planned =
+        orders::plan_booking(state, &pool, caller, wanted, request).with_advice(state, &pool, &request);
+    Searched {
+        fit: planned.options.map(|mut options| Fit::of(options.swap_remove(0))),
+        advice: planned.advice,
+    }
 }
 
 /// A quote for an order that is late or refused as one lot.
 pub fn quote(state: &State, caller: &Caller, order: &Order) -> Result<Quoted, Refusal> {
-    Ok(orders::offers(View::of(state), caller, order, Means::in_regular_time(order))?.into_quoted())
+    Ok(orders::offers(View::of(state), caller, order, AllowedMoves::in_regular_time(order))?.into_quoted())
 }

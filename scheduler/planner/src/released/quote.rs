@@ -5,7 +5,7 @@ pub use crate::search::{Candidate, OPTIONS_MAX, is_long};
 
 use crate::orders;
 use crate::pool::Pool;
-use crate::search::{self, Means, Need};
+use crate::search::{self, AllowedMoves, PlacementRequest};
 use crate::view::View;
 use millpool_alliance::{Order, Refusal, State, Terms};
 
@@ -27,5 +27,7 @@ pub fn candidates(
 /// The best option by the objective of `terms` among those that are promised on time; failing that, among those that meet the
 /// promise that the terms ask for; else the one with the soonest promise. It is faster than listing all options.
 pub fn best(state: &State, pool: &Pool, order: &Order, terms: &Terms) -> Result<Candidate, Refusal> {
-    Ok(search::plan(View::of(state), pool, &Need::new(order, terms, Means::PLAIN))?.best().option)
+    Ok(search::plan(View::of(state), pool, &PlacementRequest::new(order, terms, AllowedMoves::PLAIN))?
+        .best()
+        .candidate)
 }

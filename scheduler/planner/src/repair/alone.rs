@@ -173,12 +173,12 @@ fn place(
     job.budget = pool.budget_from(state, booking, from).filter(|_| stands);
     let moves = |placement: &solver::Placement| pool.moves(booking.id, from, placement);
     let is_tracked = state.traveller(booking.id).is_some();
-    let mut search = |job: &solver::Job, room: i64| {
+    let mut search = |job: &solver::Job, buffer: i64| {
         let front = |job: &solver::Job| {
             let found = solver::place(&pool.shop, &pool.lines, job, solver::Cost::Plan);
-            if room == 0 { found } else { cheapest_few(found) }
+            if buffer == 0 { found } else { cheapest_few(found) }
         };
-        let mut found = reserve::with_room(pool, job, room, solver::Cost::Plan, front);
+        let mut found = reserve::with_buffer(pool, job, buffer, solver::Cost::Plan, front);
         found.retain(|placement| {
             let fen = if is_tracked { state.stand_in_excess_fen(booking, &moves(placement)) } else { 0 };
             if fen > 0 && excess_fen.is_none_or(|least| fen < least) {
@@ -219,7 +219,9 @@ fn place(
             found.truncate(FORECASTS_MAX);
             if state.service_level_bp().is_some() && !found.is_empty() {
                 found.extend(
-                    reserve::rooms(state).filter(|room| *room > 0).flat_map(|room| search(&job, room)),
+                    reserve::buffers(state)
+                        .filter(|buffer| *buffer > 0)
+                        .flat_map(|buffer| search(&job, buffer)),
                 );
             }
             return found.into_iter().min_by_key(|p| {
@@ -228,8 +230,8 @@ fn place(
         }
         let mut found = cheapest_few(search(&job, 0).into_iter().filter(arrives).collect());
         if risk_fen(found.first()?) > 0 {
-            let rooms = reserve::rooms(state).filter(|room| *room > 0);
-            found.extend(rooms.flat_map(|room| search(&job, room)).filter(arrives));
+            let buffers = reserve::buffers(state).filter(|buffer| *buffer > 0);
+            found.extend(buffers.flat_map(|buffer| search(&job, buffer)).filter(arrives));
         }
         // Agreed plants keep the work unless that puts a promise at a risk that outweighs a plant change.
         let is_last = kept == Keep::Nothing || awaits_promise(state, booking);

@@ -16,7 +16,7 @@ pub use alone::LESS_LATE_S;
 pub use plan::Repair;
 
 use crate::pool::{Pool, reserve};
-use crate::search::Means;
+use crate::search::AllowedMoves;
 use crate::view::View;
 use alone::is_stranded;
 use millpool_alliance::own::Priority;
@@ -57,7 +57,7 @@ pub fn is_held_offline(state: &State, booking: &Booking) -> bool {
 /// Reschedules `booking` from its first step that is displaced, stranded, or held at an offline plant. If it has none but is
 /// late, it reschedules the steps after those that are already due or that an offline plant may make. None if no time is free.
 pub fn moves(state: &State, pool: &mut Pool, booking: &Booking) -> Option<Vec<Move>> {
-    let means = Means { moves: true, ..Means::PLAIN };
+    let means = AllowedMoves { moves: true, ..AllowedMoves::PLAIN };
     let state = View::of(state);
     let queued = in_turn::on_any_machines(state, pool, booking)
         .into_iter()
@@ -70,7 +70,7 @@ pub fn moves(state: &State, pool: &mut Pool, booking: &Booking) -> Option<Vec<Mo
 /// The same with overtime and sub-lots, where they help.
 #[doc(hidden)]
 pub fn best(state: &State, pool: &mut Pool, lot: &Booking) -> Option<Repair> {
-    within_limit(View::of(state), pool, lot, Means::of(&lot.order), &mut None)
+    within_limit(View::of(state), pool, lot, AllowedMoves::of(&lot.order), &mut None)
 }
 
 /// The best repair by these means. It also finds the least amount by which a placement exceeded the limit for stand-ins.
@@ -78,7 +78,7 @@ pub(crate) fn within_limit(
     state: View<'_>,
     pool: &mut Pool,
     lot: &Booking,
-    means: Means,
+    means: AllowedMoves,
     excess_fen: &mut Option<i64>,
 ) -> Option<Repair> {
     let mut queued = Vec::new();
@@ -96,14 +96,15 @@ pub(crate) fn within_limit(
 /// The command that uses the free time on some machines whose work has changed, and lets the orders with slack wait for those
 /// without. None if nothing should move.
 #[doc(hidden)]
-pub fn follow(state: &State, machines: &BTreeSet<MachineId>) -> Option<Command> {
+pub fn left_shift(state: &State, machines: &BTreeSet<MachineId>) -> Option<Command> {
     let state = View::of(state);
     if !state.follows_floor() || machines.is_empty() {
         return None;
     }
 
     for may_interrupt in [true, false] {
-        let moves = Some(queues::follow(state, machines, may_interrupt)).filter(|moves| !moves.is_empty())?;
+        let moves =
+            Some(queues::left_shift(state, machines, may_interrupt)).filter(|moves| !moves.is_empty())?;
         let command = plan::queues_command(moves, state.revision());
         match state.after_plan(command.clone()) {
             Ok(_) => return Some(command),
@@ -118,7 +119,7 @@ fn elsewhere(
     state: View<'_>,
     pool: &mut Pool,
     lot: &Booking,
-    means: Means,
+    means: AllowedMoves,
     queued: Vec<Repair>,
     excess_fen: &mut Option<i64>,
 ) -> Option<Repair> {
@@ -146,8 +147,14 @@ fn ahead_of_own_work(state: View<'_>, pool: &Pool, lot: &Booking, found: Option<
 
     let pool = &mut pool.without_own_work_of(&own, state.now());
     let alone = alone::around_own_work(state, pool, lot, &mut None).map(Repair::of_moves);
-    let repair = remedies::better(state, pool, lot, alone.as_ref(), Means { moves: true, ..Means::PLAIN })
-        .or(alone)?;
+    let repair = remedies::better(
+        state,
+        pool,
+        lot,
+        alone.as_ref(),
+        AllowedMoves { moves: true, ..AllowedMoves::PLAIN },
+    )
+    .or(alone)?;
 
     let added =
         saved(&repair)?.view().own_plan(&own.book.member)?.weighted_lateness_s() - own.weighted_lateness_s();

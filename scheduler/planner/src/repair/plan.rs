@@ -1,6 +1,6 @@
 //! A repair, and its log entry.
 
-use crate::search::Way;
+use crate::search::PlacementOption;
 use crate::view::{Scratch, View};
 use millpool_alliance::overtime::{ApplyWay, Claim};
 use millpool_alliance::{Booking, BookingId, Command, Move, PlanFigures, PlanKind};
@@ -28,12 +28,12 @@ impl Repair {
         Repair { times_queues: true, ..Repair::of_moves(moves) }
     }
 
-    /// The repair that gives a lot's operations from index `from` on the places of a way.
-    pub(super) fn of_way(state: View<'_>, lot: &Booking, from: usize, way: &Way) -> Repair {
+    /// The repair that gives a lot's operations from index `from` on the places of an option.
+    pub(super) fn of_option(state: View<'_>, lot: &Booking, from: usize, option: &PlacementOption) -> Repair {
         let added = (state.lots(&lot.id).len() as u8..).map(|index| lot.id.with_lot(index));
 
         let mut moves = Vec::new();
-        for (part, booking) in way.layout.lots.iter().zip([lot.id].into_iter().chain(added)) {
+        for (part, booking) in option.layout.lots.iter().zip([lot.id].into_iter().chain(added)) {
             let seats = (from as u32..).zip(part.placement.iter().cloned());
             moves.extend(seats.map(|(operation, (machine, start))| Move {
                 booking,
@@ -42,10 +42,10 @@ impl Repair {
                 start,
             }));
         }
-        moves.extend(way.layout.moves.iter().cloned());
+        moves.extend(option.layout.moves.iter().cloned());
 
-        let sub_lots = way.layout.lots.iter().skip(1).map(|part| part.quantity).collect();
-        Repair { claims: way.claims.clone(), sub_lots, ..Repair::of_moves(moves) }
+        let sub_lots = option.layout.lots.iter().skip(1).map(|part| part.quantity).collect();
+        Repair { claims: option.claims.clone(), sub_lots, ..Repair::of_moves(moves) }
     }
 
     pub(super) fn only_moves(&self) -> bool {

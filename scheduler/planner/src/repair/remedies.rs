@@ -5,7 +5,7 @@ use super::alone::{self, Keep, LESS_LATE_S, awaits_promise};
 use super::plan::Repair;
 use super::running;
 use crate::pool::{Draft, Pool, reserve};
-use crate::search::{self, Displaced, Means, Need, Way};
+use crate::search::{self, AllowedMoves, Displaced, PlacementOption, PlacementRequest};
 use crate::view::{Scratch, View};
 use millpool_alliance::{Booking, BookingId, Status, Terms};
 use millpool_solver::Job;
@@ -23,7 +23,7 @@ const PLANT_CHANGE_FACTOR: i64 = 6;
 
 /// What a repair does to the plan. Lower is better.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Verdict {
+struct RepairCost {
     /// By how much the promise moves.
     postponed_s: i64,
     is_late: bool,
@@ -35,7 +35,7 @@ struct Verdict {
     completes_at: i64,
 }
 
-impl Verdict {
+impl RepairCost {
     fn keeps_promise(&self) -> bool {
         !self.is_late && self.postponed_s == 0
     }
@@ -45,7 +45,7 @@ impl Verdict {
     }
 
     /// Whether it is worth a premium or more setups, against a `plain` repair.
-    fn gains_on(&self, plain: &Verdict) -> bool {
+    fn gains_on(&self, plain: &RepairCost) -> bool {
         !plain.keeps_promise()
             || self.short_bp < plain.short_bp
             || self.plant_changes_fen < plain.plant_changes_fen
@@ -54,7 +54,7 @@ impl Verdict {
 
 /// Whether a repair keeps the promise so well that no other is sought.
 pub(super) fn is_enough(state: View<'_>, lot: &Booking, repair: &Repair) -> bool {
-    judge(state, lot, repair).is_some_and(|verdict| verdict.is_within(IN_TURN_BP))
+    judge(state, lot, repair).is_some_and(|cost| cost.is_within(IN_TURN_BP))
 }
 
 /// The best of the repair of a lot `alone` and some others. A lot that has a place moves only to be much less late.
@@ -68,17 +68,13 @@ pub(super) fn best_of(
         return alone;
     }
 
-    let is_worthwhile = |verdict: &Verdict| {
-        let hours = 1 + verdict.plant_changes_fen / (60 * state.policy().tardiness_fen_per_minute).max(1);
-        !verdict.is_late
-            || lot.completes_at().is_none_or(|end| verdict.completes_at <= end - hours * LESS_LATE_S)
+    let is_worthwhile = |cost: &RepairCost| {
+        let hours = 1 + cost.plant_changes_fen / (60 * state.policy().tardiness_fen_per_minute).max(1);
+        !cost.is_late || lot.completes_at().is_none_or(|end| cost.completes_at <= end - hours * LESS_LATE_S)
     };
     let judged =
         alone.into_iter().chain(others).filter_map(|repair| Some((judge(state, lot, &repair)?, repair)));
-    judged
-        .filter(|(verdict, _)| is_worthwhile(verdict))
-        .min_by_key(|(verdict, _)| *verdict)
-        .map(|(_, repair)| repair)
+    judged.filter(|(cost, _)| is_worthwhile(cost)).min_by_key(|(cost, _)| *cost).map(|(_, repair)| repair)
 }
 
 /// A repair that beats the one of the lot `alone`, by any of the `allowed` means.
@@ -87,7 +83,7 @@ pub(super) fn better(
     pool: &mut Pool,
     lot: &Booking,
     alone: Option<&Repair>,
-    allowed: Means,
+    allowed: AllowedMoves,
 ) -> Option<Repair> {
     if lot.order.is_slot() {
         return None;
@@ -104,14 +100,19 @@ pub(super) fn better(
         found.extend(running::with_overtime(state, pool, lot, keeps_promise));
     }
 
-    let is_better = |(verdict, repair): &(Verdict, Repair)| {
-        rival.is_none_or(|rival| *verdict < rival && (repair.only_moves() || verdict.gains_on(&rival)))
+    let is_better = |(cost, repair): &(RepairCost, Repair)| {
+        rival.is_none_or(|rival| *cost < rival && (repair.only_moves() || cost.gains_on(&rival)))
     };
     let judged = found.into_iter().filter_map(|repair| Some((judge(state, lot, &repair)?, repair)));
-    judged.filter(is_better).min_by_key(|(verdict, _)| *verdict).map(|(_, repair)| repair)
+    judged.filter(is_better).min_by_key(|(cost, _)| *cost).map(|(_, repair)| repair)
 }
 
-fn useful_means(state: View<'_>, lot: &Booking, rival: Option<Verdict>, allowed: Means) -> Means {
+fn useful_means(
+    state: View<'_>,
+    lot: &Booking,
+    rival: Option<RepairCost>,
+    allowed: AllowedMoves,
+) -> AllowedMoves {
     let is_within = |short_bp| rival.is_some_and(|rival| rival.is_within(short_bp));
     let is_online = lot.steps.iter().all(|step| step.is_finished() || state.silent_since(step).is_none());
     // Late work is tried again whenever time is freed, so others move only once for each displacement.
@@ -121,7 +122,7 @@ fn useful_means(state: View<'_>, lot: &Booking, rival: Option<Verdict>, allowed:
 
     let is_missed = rival.is_none_or(|rival| !rival.keeps_promise());
     let is_worth_moving = is_missed || state.service_level_bp().is_some() && !is_within(TOLERATED_BP);
-    Means {
+    AllowedMoves {
         moves: allowed.moves && is_online && is_displaced && lot.status != Status::Held && is_worth_moving,
         overtime: allowed.overtime && is_online && is_funded && !is_within(DOUBT_BP),
         lots_max: if is_missed { state.sub_lots_max(lot).min(allowed.lots_max) } else { 1 },
@@ -142,7 +143,7 @@ pub(super) fn first_free_step(state: View<'_>, lot: &Booking) -> Option<usize> {
 }
 
 /// The latest completion that is worth a search: the promise, or for displaced work much less late than the `rival`.
-fn latest_end(state: View<'_>, lot: &Booking, rival: Option<Verdict>) -> Option<i64> {
+fn latest_end(state: View<'_>, lot: &Booking, rival: Option<RepairCost>) -> Option<i64> {
     if lot.completes_at().is_some() && !awaits_promise(state, lot) {
         return Some(lot.promise.by);
     }
@@ -156,7 +157,7 @@ struct Remedies<'a> {
     state: View<'a>,
     lot: &'a Booking,
     from: usize,
-    means: Means,
+    means: AllowedMoves,
     latest: Option<i64>,
 }
 
@@ -191,26 +192,30 @@ impl Remedies<'_> {
             premium_max_fen: spare_fen,
         };
 
-        let is_valid = |way: &Way| {
+        let is_valid = |option: &PlacementOption| {
             let keeps_reserves =
-                |after: Scratch| reserve::spenders(state, after.view(), &way.layout.moves).is_empty();
-            Repair::of_way(state, lot, from, way)
+                |after: Scratch| reserve::spenders(state, after.view(), &option.layout.moves).is_empty();
+            Repair::of_option(state, lot, from, option)
                 .applied(state, lot.id)
                 .is_some_and(|it| !awaits_promise || keeps_reserves(it))
         };
         let terms = Terms::default();
-        let need = Need {
+        let request = PlacementRequest {
             wanted_by: lot.promise.by,
             displaced: Some(displaced),
             staying: Some(lot.id),
             is_valid: &is_valid,
-            ..Need::new(&lot.order, &terms, means)
+            ..PlacementRequest::new(&lot.order, &terms, means)
         };
 
         let mut draft = Draft::new(state, pool);
         draft.lift(&[(lot.id, from)].into());
-        let found = search::plan(draft.schedules().view(), draft.pool, &need);
-        found.iter().flat_map(|found| &found.ways).map(|way| Repair::of_way(state, lot, from, way)).collect()
+        let found = search::plan(draft.schedules().view(), draft.pool, &request);
+        found
+            .iter()
+            .flat_map(|found| &found.options)
+            .map(|option| Repair::of_option(state, lot, from, option))
+            .collect()
     }
 
     /// The job of some of the lot's pieces, with their share of what it may cost.
@@ -231,7 +236,7 @@ impl Remedies<'_> {
 }
 
 /// None if the state refuses the repair, or it leaves a step without a place.
-fn judge(state: View<'_>, lot: &Booking, repair: &Repair) -> Option<Verdict> {
+fn judge(state: View<'_>, lot: &Booking, repair: &Repair) -> Option<RepairCost> {
     let after = repair.applied(state, lot.id)?;
     let after = after.view();
     let mut parts = after.lots(&lot.id);
@@ -261,7 +266,7 @@ fn judge(state: View<'_>, lot: &Booking, repair: &Repair) -> Option<Verdict> {
     let premium_fen: i64 = after.overtime_of(lot.id).iter().map(|call| call.fen).sum();
     let plant_changes_fen = reserve::plant_changes_fen(state, &repair.moves);
 
-    Some(Verdict {
+    Some(RepairCost {
         postponed_s: promised_by - lot.promise.by,
         is_late: forecast.planned_at > promised_by,
         fen: own_fen

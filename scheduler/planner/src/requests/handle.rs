@@ -297,14 +297,14 @@ impl Handle {
         Ok(explained.await??)
     }
 
-    /// The live state as it will be `ahead_s` seconds from now if nothing happens.
+    /// The speculative state as it will be `ahead_s` seconds from now if nothing happens.
     pub(crate) async fn state(&self, caller: Option<Caller>, ahead_s: i64) -> Result<State, Failure> {
         let state = self.call(|answer| Task::State(caller, answer)).await?;
         Ok(state.as_of(state.now().max(self.clock.now_s()) + ahead_s))
     }
 
-    /// Runs the optimiser's `work` at its priority, on the live state `ahead_s` seconds from now. Plants that are
-    /// disconnected in this term count as offline.
+    /// Runs the optimiser's `work` at its priority, on the speculative state `ahead_s` seconds from
+    /// now. Plants that are disconnected in this term count as offline.
     pub(crate) async fn with_state<T: Send + 'static>(
         &self,
         term: Term,

@@ -1,4 +1,4 @@
-//! In-flight proposals, and the check that their outcomes match the live state.
+//! In-flight proposals, and the check that their outcomes match the speculative state.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -10,7 +10,7 @@ use tokio::sync::Notify;
 pub(crate) struct InFlight {
     open: Mutex<Open>,
     on_decided: Notify,
-    /// An outcome differed from the live state's.
+    /// An outcome differed from the speculative state's.
     pub(crate) differs: AtomicBool,
 }
 

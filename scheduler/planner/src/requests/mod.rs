@@ -1,15 +1,16 @@
-//! The request loop: how requests reach the planner, its live state, and where long searches run.
+//! The request loop: how requests reach the planner, its speculative state, and where long searches
+//! run.
 
 pub(crate) mod background;
 pub(crate) mod cpu;
 pub(crate) mod handle;
 mod in_flight;
-pub(crate) mod live;
 pub(crate) mod local_quotes;
 pub(crate) mod planner;
 pub(crate) mod queue;
 pub(crate) mod request;
 mod slow;
+pub(crate) mod speculative;
 pub(crate) mod turns;
 pub mod upgrade;
 pub(crate) mod worker;

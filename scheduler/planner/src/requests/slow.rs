@@ -2,14 +2,14 @@
 //! state, and only the result passes through the planner, which checks it like any other entry.
 
 use super::handle::Handle;
-use super::live::after_hold;
 use super::request::Intent;
+use super::speculative::after_hold;
 use super::turns::Work;
 use crate::failure::Failure;
 use crate::notes;
 use crate::orders::{self, BookingRequest, Offers, Proposal, Quoted};
 use crate::pool::Pool;
-use crate::search::{Means, Need, Proposed, may_overcome, one_lot};
+use crate::search::{AllowedMoves, PlacementRequest, Proposed, may_overcome, one_lot};
 use crate::view::View;
 use millpool_alliance::arrange::{Layout, Lot};
 use millpool_alliance::command::{Caller, Request};
@@ -33,7 +33,7 @@ fn may_search(failure: &Failure) -> bool {
     matches!(failure, Failure::Refused(refusal) if may_overcome(refusal))
 }
 
-/// The command for the best way to book an order that the fast path cannot.
+/// The command for the best option for an order that the fast path cannot.
 fn search_booking(
     state: &State,
     caller: &Caller,
@@ -43,12 +43,12 @@ fn search_booking(
     let state = View::of(state);
     let pool = Pool::new(state, state.now());
     let proposed = Some(quoted).filter(|quoted| quoted.is_for(&wanted.order));
-    let need = Need { proposed, ..wanted.need(Means::of(&wanted.order)) };
+    let request = PlacementRequest { proposed, ..wanted.placement_request(AllowedMoves::of(&wanted.order)) };
 
-    let mut planned = orders::plan_booking(state, &pool, caller, wanted, need);
-    if planned.ways.is_err() {
-        planned.ways = planned.ways.map_err(|refusal| after_hold(refusal, wanted.hold_s));
-        planned = planned.with_advice(state, &pool, &need);
+    let mut planned = orders::plan_booking(state, &pool, caller, wanted, request);
+    if planned.options.is_err() {
+        planned.options = planned.options.map_err(|refusal| after_hold(refusal, wanted.hold_s));
+        planned = planned.with_advice(state, &pool, &request);
     }
 
     let best = planned.into_result()?.0.swap_remove(0);
@@ -67,7 +67,8 @@ impl Handle {
         self.book_option(caller, request, booking, lots, Vec::new()).await
     }
 
-    /// Books an order: at its quoted places, sub-lots and overtime if those can still be had, and else in the best way.
+    /// Books an order: at its quoted places, sub-lots and overtime if those can still be had, and
+    /// else as the best option.
     #[doc(hidden)]
     pub async fn book_option(
         &self,
@@ -120,7 +121,7 @@ impl Handle {
             };
 
             let command = match self.turns.run(Work::LongQuote, caller.clone(), search).await {
-                // The planner finds a plain way itself, on its newer state.
+                // The planner finds a plain option itself, on its newer state.
                 Ok(Ok(Command::Book { .. })) | Err(_) => break,
                 Ok(Ok(command)) => command,
                 Ok(Err(refusal)) => {
@@ -156,7 +157,8 @@ impl Handle {
             return fast;
         }
 
-        let Ok(found) = self.search_offers(caller, order.clone(), Means::of(order), state).await else {
+        let Ok(found) = self.search_offers(caller, order.clone(), AllowedMoves::of(order), state).await
+        else {
             let mut offers = fast?;
             offers.notes.push(notes::search_limit());
             return Ok(offers);
@@ -168,12 +170,12 @@ impl Handle {
         &self,
         caller: Caller,
         order: Order,
-        means: Means,
+        allowed: AllowedMoves,
         state: impl FnOnce() -> State + Send + 'static,
     ) -> Result<Result<Offers, Refusal>, Failure> {
         let buyer = caller.clone();
         self.turns
-            .run(Work::LongQuote, caller, move || orders::offers(View::of(&state()), &buyer, &order, means))
+            .run(Work::LongQuote, caller, move || orders::offers(View::of(&state()), &buyer, &order, allowed))
             .await
     }
 
@@ -191,13 +193,13 @@ impl Handle {
             return plain;
         }
 
-        match self.search_offers(caller, order.clone(), Means::in_regular_time(order), state).await {
+        match self.search_offers(caller, order.clone(), AllowedMoves::in_regular_time(order), state).await {
             Ok(offers) => Ok(offers?.into_quoted()),
             Err(_) => plain,
         }
     }
 
-    /// What `propose` makes of the live state; nothing is committed.
+    /// What `propose` makes of the speculative state; nothing is committed.
     pub async fn preview(
         &self,
         caller: Caller,
@@ -224,7 +226,8 @@ impl Handle {
         Ok(self.turns.run(Work::LongQuote, caller, preview).await??)
     }
 
-    /// Commits what `propose` makes of the live state, and proposes again if the plan changes in between.
+    /// Commits what `propose` makes of the speculative state, and proposes again if the plan
+    /// changes in between.
     pub async fn commit(
         &self,
         caller: Caller,

@@ -4,9 +4,9 @@
 //! stands in the way of one that finds no place joins the set.
 
 use super::memo::Memo;
-use super::need::{Context, PlacedLot};
-use super::sketch::{Attempt, Outline, Pins, Sketch, follow_changeovers, trial_id};
-use super::way::Way;
+use super::option::PlacementOption;
+use super::request::{Context, PlacedLot};
+use super::trial_pool::{Attempt, Outline, Pins, TrialPool, refresh_changeovers, trial_id};
 use crate::pool::{Draft, Pool, new_work_from, reserve};
 use crate::view::View;
 use millpool_alliance::line::Occupation;
@@ -24,7 +24,8 @@ const PLACED_MAX: usize = 80;
 const MOVED_MAX: usize = 128;
 /// How many jobs behind a place are lifted with it, if their changeovers are in its way.
 const REACHES: [usize; 6] = [0, 1, 3, 8, 32, MOVED_MAX];
-/// A lot may end this much later than in the sketch, for another changeover, before more work is lifted, seconds.
+/// A lot may end this much later than in the trial pool, for another changeover, before more work
+/// is lifted, seconds.
 const TOLERANCE_S: i64 = 1800;
 
 /// Bookings that move, each from an operation on.
@@ -43,7 +44,7 @@ pub(super) struct Movable<'a> {
 impl<'a> Movable<'a> {
     pub(super) fn new(context: Context<'a>, memo: &'a Memo) -> Self {
         let pinned =
-            context.need.staying.iter().flat_map(|id| context.state.lots(id)).map(|lot| lot.id).collect();
+            context.request.staying.iter().flat_map(|id| context.state.lots(id)).map(|lot| lot.id).collect();
         Movable { state: context.state, memo, pinned, slack_min_s: None }
     }
 
@@ -124,22 +125,22 @@ impl<'a> Chain<'a> {
         Chain { context, draft: Draft::new(context.state, pool), movable, lifted: Lifted::new(), placed: 0 }
     }
 
-    /// The way in which the lots have the places of an outline.
+    /// The option in which the lots have the places of an outline.
     pub(super) fn run(
         mut self,
-        sketch: &mut Sketch<'_>,
+        trial: &mut TrialPool<'_>,
         attempt: &Attempt,
         wanted: &Outline,
-    ) -> Result<Way, Stuck> {
+    ) -> Result<PlacementOption, Stuck> {
         let pins = Pins {
-            lots: wanted.lots.iter().map(PlacedLot::seats).collect(),
+            lots: wanted.lots.iter().map(PlacedLot::to_lot).collect(),
             keeps_starts: true,
             overtime: attempt.pins.as_ref().and_then(|pins| pins.overtime.clone()),
         };
         let by = Some(wanted.completes_at + TOLERANCE_S);
         let pinned = Attempt { aim: Aim::Soonest, by, pins: Some(pins), ..attempt.clone() };
 
-        let mut outline = self.clear_places(sketch, &pinned, wanted);
+        let mut outline = self.clear_places(trial, &pinned, wanted);
         let mut blamed: BTreeSet<BookingId> = self.lifted.keys().copied().collect();
         for index in 0..ROUNDS_MAX {
             let Some(placed) = outline.filter(|_| self.lifted.len() <= MOVED_MAX) else { break };
@@ -147,7 +148,7 @@ impl<'a> Chain<'a> {
 
             let round = self.put_back();
             if round.homeless.is_empty() {
-                return self.way(placed, round.moves).ok_or(Stuck { lots: blamed, placed: self.placed });
+                return self.option(placed, round.moves).ok_or(Stuck { lots: blamed, placed: self.placed });
             }
             if !round.hopeless.is_empty() {
                 return Err(Stuck { lots: round.hopeless, placed: self.placed });
@@ -160,7 +161,7 @@ impl<'a> Chain<'a> {
             }
 
             self.lift(round.blockers);
-            outline = sketch.place_among(&pinned, Some(self.draft.pool));
+            outline = trial.place_among(&pinned, Some(self.draft.pool));
         }
         Err(Stuck { lots: blamed, placed: self.placed })
     }
@@ -168,7 +169,7 @@ impl<'a> Chain<'a> {
     /// Lifts as little as lets the lots have their places.
     fn clear_places(
         &mut self,
-        sketch: &mut Sketch<'_>,
+        trial: &mut TrialPool<'_>,
         pinned: &Attempt,
         wanted: &Outline,
     ) -> Option<Outline> {
@@ -191,7 +192,7 @@ impl<'a> Chain<'a> {
             }
 
             self.lift(near);
-            let outline = sketch.place_among(pinned, Some(self.draft.pool));
+            let outline = trial.place_among(pinned, Some(self.draft.pool));
             if outline.is_some() || self.lifted.len() > MOVED_MAX {
                 return outline;
             }
@@ -211,7 +212,7 @@ impl<'a> Chain<'a> {
     }
 
     fn occupy(&mut self, outline: &Outline) {
-        let need = self.context.need;
+        let request = self.context.request;
 
         // Only the overtime that the lots fill is opened, because other work must stay out of it.
         for claim in &outline.claims {
@@ -222,8 +223,8 @@ impl<'a> Chain<'a> {
             }
         }
         for (index, lot) in outline.lots.iter().enumerate() {
-            let order = need.order.lot_of(lot.quantity);
-            self.draft.occupy(trial_id(index), &order, need.first_operation(), &lot.seats().placement);
+            let order = request.order.lot_of(lot.quantity);
+            self.draft.occupy(trial_id(index), &order, request.first_operation(), &lot.to_lot().placement);
         }
     }
 
@@ -262,7 +263,7 @@ impl<'a> Chain<'a> {
     fn job(&self, lot: &Booking, from: usize) -> Option<Job> {
         let job = self.movable.memo.job(self.context.state, self.context.pool, lot, from)?;
         let promised =
-            self.context.need.is_rescue().then(|| self.draft.pool.work_by(&lot.order, lot.promise.by));
+            self.context.request.is_rescue().then(|| self.draft.pool.work_by(&lot.order, lot.promise.by));
 
         Some(Job { deadline: job.deadline.max(promised), ..job })
     }
@@ -283,8 +284,9 @@ impl<'a> Chain<'a> {
         let owed_bp = self.movable.memo.confidence_bp(state, lot.id);
         let mut risky = Vec::new();
         for job in jobs {
-            for room in reserve::rooms(state) {
-                let Some(found) = reserve::with_room(pool, job, room, solver::Cost::Charge, soonest).pop()
+            for buffer in reserve::buffers(state) {
+                let Some(found) =
+                    reserve::with_buffer(pool, job, buffer, solver::Cost::Charge, soonest).pop()
                 else {
                     break;
                 };
@@ -298,7 +300,7 @@ impl<'a> Chain<'a> {
         }
 
         let safest = risky.into_iter().min_by_key(|(confidence, _)| *confidence);
-        safest.map(|(_, found)| found).filter(|_| self.context.need.is_rescue())
+        safest.map(|(_, found)| found).filter(|_| self.context.request.is_rescue())
     }
 
     /// The work that is no more urgent than a lot, and stands where the lot would go without it.
@@ -349,15 +351,15 @@ impl<'a> Chain<'a> {
     }
 
     /// None if the caller rejects it.
-    fn way(&self, mut outline: Outline, moves: Vec<Move>) -> Option<Way> {
-        let Context { state, need, .. } = self.context;
-        follow_changeovers(self.draft.pool, need.first_operation(), &mut outline.lots);
+    fn option(&self, mut outline: Outline, moves: Vec<Move>) -> Option<PlacementOption> {
+        let Context { state, request, .. } = self.context;
+        refresh_changeovers(self.draft.pool, request.first_operation(), &mut outline.lots);
 
         let others = self.draft.schedules_without(trial_id(0));
-        let mut way = outline.into_way(self.context, others.view(), moves)?;
-        way.layout.base_revision = state.revision();
+        let mut option = outline.into_option(self.context, others.view(), moves)?;
+        option.layout.base_revision = state.revision();
 
-        (way.layout.moves.is_empty() || (need.is_valid)(&way)).then_some(way)
+        (option.layout.moves.is_empty() || (request.is_valid)(&option)).then_some(option)
     }
 }
 

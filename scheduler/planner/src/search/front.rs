@@ -1,7 +1,7 @@
 //! The placements of one lot in free time that no other beats in completion, price and carbon.
 
+use super::option::Candidate;
 use super::refusal::nothing_fits;
-use super::way::Candidate;
 use crate::pool::{Pool, reserve};
 use crate::view::View;
 use millpool_alliance::{MachineId, Objective, Order, Refusal, Terms};

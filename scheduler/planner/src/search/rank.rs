@@ -1,16 +1,16 @@
-//! The one ranking of ways: by the promise, and then by the whole price.
+//! The one ranking of options: by the promise, and then by the whole price.
 
-use super::need::{Context, Need};
-use super::way::Way;
+use super::option::PlacementOption;
+use super::request::{Context, PlacementRequest};
 use crate::pool::preference;
 use crate::view::View;
 use millpool_alliance::Objective;
 use millpool_alliance::forecast::Forecast;
 
 /// Confidence counts in steps of this size, so that nobody pays for a negligible gain, basis points.
-const DOUBT_STEP_BP: u32 = 500;
+const SHORTFALL_STEP_BP: u32 = 500;
 
-/// How good a way is, most important first; lower is better.
+/// How good an option is, most important first; lower is better.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Rank {
     /// By how much it exceeds the budget.
@@ -18,7 +18,7 @@ pub(super) struct Rank {
     /// By how much it is planned after the deadline.
     pub(super) missed_s: i64,
     /// The confidence that it lacks where a deadline or a standing promise cuts its reserve, in steps.
-    doubt: u32,
+    confidence_shortfall: u32,
     is_late: bool,
     /// Its promise, if it is late or the fastest is wanted.
     soon: i64,
@@ -44,40 +44,58 @@ impl Rank {
 
     /// Whether it is promised by the wanted time, with its whole reserve.
     pub(super) fn is_on_time(&self) -> bool {
-        self.is_within_limits() && !self.is_late && self.doubt == 0
+        self.is_within_limits() && !self.is_late && self.confidence_shortfall == 0
     }
 }
 
 /// Whether work with this forecast is promised on time, with its whole reserve.
-pub(crate) fn is_on_time(state: View<'_>, need: &Need<'_>, forecast: &Forecast) -> bool {
-    forecast.planned_at <= need.planned_by(state) && doubt(state, forecast, need.wanted_by) == 0
+pub(crate) fn is_on_time(state: View<'_>, request: &PlacementRequest<'_>, forecast: &Forecast) -> bool {
+    forecast.planned_at <= request.planned_by(state)
+        && confidence_shortfall(state, forecast, request.wanted_by) == 0
 }
 
-fn doubt(state: View<'_>, forecast: &Forecast, by: i64) -> u32 {
-    state.service_level_bp().map_or(0, |level| (level - forecast.confidence_bp(by)).div_ceil(DOUBT_STEP_BP))
+fn confidence_shortfall(state: View<'_>, forecast: &Forecast, by: i64) -> u32 {
+    state
+        .service_level_bp()
+        .map_or(0, |level| (level - forecast.confidence_bp(by)).div_ceil(SHORTFALL_STEP_BP))
 }
 
 impl Context<'_> {
-    pub(super) fn rank(self, way: &Way) -> Rank {
-        self.need.rank(self.state, way)
+    pub(super) fn rank(self, option: &PlacementOption) -> Rank {
+        self.request.rank(self.state, option)
     }
 
-    /// The lowest price among the ways that are on time, as the ranking counts it.
-    pub(super) fn price_on_time_fen<'w>(self, ways: impl IntoIterator<Item = &'w Way>) -> Option<i64> {
-        ways.into_iter().map(|way| self.rank(way)).filter(Rank::is_on_time).map(|rank| rank.fen).min()
+    /// The lowest price among the options that are on time, as the ranking counts it.
+    pub(super) fn price_on_time_fen<'w>(
+        self,
+        options: impl IntoIterator<Item = &'w PlacementOption>,
+    ) -> Option<i64> {
+        options
+            .into_iter()
+            .map(|option| self.rank(option))
+            .filter(Rank::is_on_time)
+            .map(|rank| rank.fen)
+            .min()
     }
 }
 
-impl Need<'_> {
-    /// Whether a `new` way has a better promise or price than an `old` one, apart from the tie-breaks.
-    pub(crate) fn prefers(&self, state: View<'_>, new: &Way, old: &Way) -> bool {
-        let key =
-            |way| Rank { lots: 0, moves: 0, harm_bp: 0, safe_at: 0, planned_at: 0, ..self.rank(state, way) };
+impl PlacementRequest<'_> {
+    /// Whether a `new` option has a better promise or price than an `old` one, apart from the
+    /// tie-breaks.
+    pub(crate) fn prefers(&self, state: View<'_>, new: &PlacementOption, old: &PlacementOption) -> bool {
+        let key = |option| Rank {
+            lots: 0,
+            moves: 0,
+            harm_bp: 0,
+            safe_at: 0,
+            planned_at: 0,
+            ..self.rank(state, option)
+        };
         key(new) < key(old)
     }
 
-    fn rank(&self, state: View<'_>, way: &Way) -> Rank {
-        let Forecast { planned_at, safe_at, .. } = way.forecast;
+    fn rank(&self, state: View<'_>, option: &PlacementOption) -> Rank {
+        let Forecast { planned_at, safe_at, .. } = option.forecast;
         let limit = self.limit().unwrap_or(i64::MAX);
 
         let promise = if self.is_rescue() { planned_at } else { safe_at.min(limit) };
@@ -85,46 +103,51 @@ impl Need<'_> {
         let cut_at = if self.is_rescue() { Some(self.wanted_by) } else { self.limit() };
 
         let soon = match self.terms.objective {
-            Objective::Fastest => way.weighed_promise(),
+            Objective::Fastest => option.weighed_promise(),
             _ if !is_late => 0,
             // The buyer has named the later date that it accepts.
             _ if self.terms.promised_by.is_some() => i64::from(planned_at > self.order.due),
-            _ => promise + way.handicap_s(),
+            _ => promise + option.handicap_s(),
         };
 
         Rank {
-            excess_fen: self.excess_fen(way, is_late),
+            excess_fen: self.excess_fen(option, is_late),
             missed_s: planned_at.saturating_sub(state.ready_by(self.order, self.booked(), limit)).max(0),
-            doubt: cut_at.map_or(0, |by| doubt(state, &way.forecast, by)),
+            confidence_shortfall: cut_at.map_or(0, |by| confidence_shortfall(state, &option.forecast, by)),
             is_late,
             soon,
-            grams: if self.terms.objective == Objective::Greenest { way.option.carbon.total_g() } else { 0 },
-            fen: self.weighed_fen(state, way),
-            lots: way.layout.lots.len(),
-            moves: way.layout.moves.len(),
-            harm_bp: way.harm_bp,
+            grams: if self.terms.objective == Objective::Greenest {
+                option.candidate.carbon.total_g()
+            } else {
+                0
+            },
+            fen: self.weighed_fen(state, option),
+            lots: option.layout.lots.len(),
+            moves: option.layout.moves.len(),
+            harm_bp: option.harm_bp,
             safe_at,
             planned_at,
         }
     }
 
-    fn excess_fen(&self, way: &Way, is_late: bool) -> i64 {
+    fn excess_fen(&self, option: &PlacementOption, is_late: bool) -> i64 {
         let excess_fen = match self.displaced {
-            Some(displaced) if is_late => way.premium_fen - displaced.premium_max_fen,
-            Some(displaced) => way.premium_fen - displaced.rescue_max_fen,
-            None => self.budget_fen().map_or(0, |most| way.price_fen() - most),
+            Some(displaced) if is_late => option.premium_fen - displaced.premium_max_fen,
+            Some(displaced) => option.premium_fen - displaced.rescue_max_fen,
+            None => self.budget_fen().map_or(0, |most| option.price_fen() - most),
         };
         excess_fen.max(0)
     }
 
-    fn weighed_fen(&self, state: View<'_>, way: &Way) -> i64 {
+    fn weighed_fen(&self, state: View<'_>, option: &PlacementOption) -> i64 {
         let preferred = self.order.preferred_plants();
-        let mut stations = way.option.seats.iter().filter_map(|(machine, _)| state.stations().get(machine));
+        let mut stations =
+            option.candidate.seats.iter().filter_map(|(machine, _)| state.stations().get(machine));
 
         if preferred.is_empty() || stations.all(|station| preferred.contains(&station.machine.plant)) {
-            return way.price_fen();
+            return option.price_fen();
         }
         // The preferred plants win a tie.
-        preference::with_premium(way.price_fen()) + 1
+        preference::with_premium(option.price_fen()) + 1
     }
 }

@@ -1,7 +1,7 @@
-//! Why no way meets a need.
+//! Why no option meets a request.
 
-use super::need::Context;
-use super::way::Way;
+use super::option::PlacementOption;
+use super::request::Context;
 use crate::notes;
 use crate::pool::{Pool, open_time};
 use crate::view::View;
@@ -14,45 +14,50 @@ pub fn may_overcome(refusal: &Refusal) -> bool {
     matches!(refusal.reason, Reason::LaterThanTerms | Reason::NoCapacity)
 }
 
-/// The refusal of a search that has found only these ways, which are outside the limits.
-pub(super) fn explain(context: Context<'_>, ways: &[Way], is_cut_short: bool) -> Refusal {
-    let Context { state, pool, need } = context;
-    if need.displaced.is_some() {
+/// The refusal of a search that has found only these options, which are outside the limits.
+pub(super) fn explain(context: Context<'_>, options: &[PlacementOption], is_cut_short: bool) -> Refusal {
+    let Context { state, pool, request } = context;
+    if request.displaced.is_some() {
         return Refusal::new(Reason::NoCapacity, Message::verbatim(""));
     }
 
-    let refusal = too_late(context, ways).or_else(|| too_expensive(context, ways));
-    let refusal = refusal.unwrap_or_else(|| match pool.order_job(state, need.order, need.terms) {
-        Ok(job) => nothing_fits(state, pool, need.order, need.terms, &job),
+    let refusal = too_late(context, options).or_else(|| too_expensive(context, options));
+    let refusal = refusal.unwrap_or_else(|| match pool.order_job(state, request.order, request.terms) {
+        Ok(job) => nothing_fits(state, pool, request.order, request.terms, &job),
         Err(refusal) => refusal,
     });
     notes::advised(refusal, is_cut_short.then(notes::search_limit).as_ref())
 }
 
-fn too_late(context: Context<'_>, ways: &[Way]) -> Option<Refusal> {
-    let (field, latest) = latest(context.need.order, context.need.terms)?;
-    let late = ways.iter().filter(|way| context.rank(way).excess_fen == 0 && context.rank(way).missed_s > 0);
-    let planned_at = late.clone().map(|way| way.forecast.planned_at).min()?;
+fn too_late(context: Context<'_>, options: &[PlacementOption]) -> Option<Refusal> {
+    let (field, latest) = latest(context.request.order, context.request.terms)?;
+    let late = options
+        .iter()
+        .filter(|option| context.rank(option).excess_fen == 0 && context.rank(option).missed_s > 0);
+    let planned_at = late.clone().map(|option| option.forecast.planned_at).min()?;
 
     let accepted = msg!(
         "accepted-soonest-promise",
         "at least {soonest}, the soonest completion on the live plan; the soonest promise with its reserve is {promise}",
-        soonest = context.state.handed_over_at(context.need.order, context.need.booked(), planned_at),
-        promise = late.min_by_key(|way| way.weighed_promise())?.forecast.safe_at
+        soonest = context.state.handed_over_at(context.request.order, context.request.booked(), planned_at),
+        promise = late.min_by_key(|option| option.weighed_promise())?.forecast.safe_at
     );
     Some(Refusal::of_field(Reason::LaterThanTerms, field, latest, accepted))
 }
 
-/// For an order that fits only with other means, at a price above its limit.
-fn too_expensive(context: Context<'_>, ways: &[Way]) -> Option<Refusal> {
-    let Context { state, pool, need } = context;
-    let (field, most) = most(need.order, need.terms)?;
-    let costly =
-        ways.iter().filter(|way| context.rank(way).excess_fen > 0 && context.rank(way).missed_s == 0);
-    let found_fen = costly.map(Way::price_fen).min()?;
+/// For an order that fits only with moves, sub-lots or overtime, at a price above its limit.
+fn too_expensive(context: Context<'_>, options: &[PlacementOption]) -> Option<Refusal> {
+    let Context { state, pool, request } = context;
+    let (field, most) = most(request.order, request.terms)?;
+    let costly = options
+        .iter()
+        .filter(|option| context.rank(option).excess_fen > 0 && context.rank(option).missed_s == 0);
+    let found_fen = costly.map(PlacementOption::price_fen).min()?;
 
-    let job =
-        pool.order_job(state, need.order, need.terms).ok().map(|job| solver::Job { budget: None, ..job });
+    let job = pool
+        .order_job(state, request.order, request.terms)
+        .ok()
+        .map(|job| solver::Job { budget: None, ..job });
     let plain = job.and_then(|job| solver::place_best(&pool.shop, &pool.lines, &job, solver::Aim::Cheapest));
     Some(above_budget(field, most, plain.map_or(found_fen, |plain| plain.charge.min(found_fen))))
 }

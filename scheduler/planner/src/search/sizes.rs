@@ -1,8 +1,8 @@
 //! How many sub-lots, and how large. Each runs the whole route, and pays for its setups.
 
-use super::need::Context;
-use super::sketch::{Attempt, Sketch};
-use super::way::LOT_HANDICAP_S;
+use super::option::LOT_HANDICAP_S;
+use super::request::Context;
+use super::trial_pool::{Attempt, TrialPool};
 use millpool_solver::Aim;
 
 /// The numbers of equal lots that are tried, besides the most that the order allows.
@@ -33,13 +33,13 @@ pub(super) fn equal(quantity: i64, count: i64) -> Vec<i64> {
 }
 
 /// Sizings of which each completes sooner than the one before, and than one lot.
-pub(super) fn ladder(context: Context<'_>, sketch: &mut Sketch<'_>, soonest: &Attempt) -> Vec<Sizing> {
-    let most = context.need.means.lots_max;
-    let mut ladder = Vec::from_iter(sized(sketch, soonest, vec![context.need.order.quantity]));
+pub(super) fn ladder(context: Context<'_>, trial: &mut TrialPool<'_>, soonest: &Attempt) -> Vec<Sizing> {
+    let most = context.request.allowed.lots_max;
+    let mut ladder = Vec::from_iter(sized(trial, soonest, vec![context.request.order.quantity]));
     let mut fruitless = 0;
 
     for count in COUNTS.into_iter().filter(|count| *count < most).chain([most]) {
-        let found = sized(sketch, soonest, equal(context.need.order.quantity, count));
+        let found = sized(trial, soonest, equal(context.request.order.quantity, count));
         match found.filter(|found| is_gain(&ladder, found)) {
             Some(found) => {
                 ladder.push(found);
@@ -54,7 +54,7 @@ pub(super) fn ladder(context: Context<'_>, sketch: &mut Sketch<'_>, soonest: &At
 
     if ladder.last().is_none_or(|last| last.sizes.len() as i64 <= UNEQUAL_MAX) {
         let known = ladder.last().map(|last| last.completes_at);
-        let unequal = soonest_unequal(context, sketch, soonest, known);
+        let unequal = soonest_unequal(context, trial, soonest, known);
         ladder.extend(unequal.filter(|found| is_gain(&ladder, found)));
     }
 
@@ -63,12 +63,12 @@ pub(super) fn ladder(context: Context<'_>, sketch: &mut Sketch<'_>, soonest: &At
 }
 
 /// The fewest lots that complete by the attempt's time. Equal sizes come first, because they leave the most slack.
-pub(super) fn fewest(sketch: &mut Sketch<'_>, ladder: &[Sizing], attempt: &Attempt) -> Option<Vec<i64>> {
+pub(super) fn fewest(trial: &mut TrialPool<'_>, ladder: &[Sizing], attempt: &Attempt) -> Option<Vec<i64>> {
     let fitting = ladder.iter().find(|sizing| attempt.by.is_none_or(|by| sizing.completes_at <= by))?;
     let fewer = fitting.sizes.len() as i64 - 1;
 
-    let soonest = Attempt { aim: Aim::Soonest, room: 0, ..attempt.clone() };
-    let unequal = (2..=UNEQUAL_MAX).contains(&fewer).then(|| sketch.largest_first(&soonest, fewer)).flatten();
+    let soonest = Attempt { aim: Aim::Soonest, buffer: 0, ..attempt.clone() };
+    let unequal = (2..=UNEQUAL_MAX).contains(&fewer).then(|| trial.largest_first(&soonest, fewer)).flatten();
     Some(unequal.unwrap_or_else(|| fitting.sizes.clone()))
 }
 
@@ -76,9 +76,9 @@ fn is_gain(ladder: &[Sizing], found: &Sizing) -> bool {
     ladder.last().is_none_or(|last| found.weighed_end() < last.weighed_end())
 }
 
-fn sized(sketch: &mut Sketch<'_>, soonest: &Attempt, sizes: Vec<i64>) -> Option<Sizing> {
+fn sized(trial: &mut TrialPool<'_>, soonest: &Attempt, sizes: Vec<i64>) -> Option<Sizing> {
     let attempt = Attempt { sizes, ..soonest.clone() };
-    let completes_at = sketch.place(&attempt)?.completes_at;
+    let completes_at = trial.place(&attempt)?.completes_at;
 
     Some(Sizing { sizes: attempt.sizes, completes_at })
 }
@@ -86,14 +86,14 @@ fn sized(sketch: &mut Sketch<'_>, soonest: &Attempt, sizes: Vec<i64>) -> Option<
 /// Lots for machines with unequal free time, if they complete by the `known` time.
 fn soonest_unequal(
     context: Context<'_>,
-    sketch: &mut Sketch<'_>,
+    trial: &mut TrialPool<'_>,
     soonest: &Attempt,
     known: Option<i64>,
 ) -> Option<Sizing> {
-    let most = context.need.means.lots_max.min(UNEQUAL_MAX);
+    let most = context.request.allowed.lots_max.min(UNEQUAL_MAX);
     let mut within = |by: Option<i64>| {
-        let sizes = sketch.largest_first(&Attempt { by, ..soonest.clone() }, most)?;
-        sized(sketch, soonest, sizes)
+        let sizes = trial.largest_first(&Attempt { by, ..soonest.clone() }, most)?;
+        sized(trial, soonest, sizes)
     };
 
     let mut best = within(known)?;

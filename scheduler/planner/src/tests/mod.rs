@@ -13,9 +13,9 @@ use crate::orders::BookingRequest;
 use crate::pool::Pool;
 use crate::replica::Replica;
 use crate::requests::handle::Handle;
-use crate::requests::live::Live;
 use crate::requests::local_quotes::Quotes;
 use crate::requests::request::{Intent, Task, Write};
+use crate::requests::speculative::SpeculativeState;
 use crate::requests::turns::Turns;
 use crate::wire;
 use crate::{quote, repair};
@@ -233,7 +233,7 @@ fn a_long_outage_delays_new_work_beyond_its_expected_end() {
 fn repair_works_when_the_next_plant_is_offline() {
     let turned_at = EIGHT + HOUR + TRIP;
     // If the part cannot arrive in time, the offline plant turns it on arrival.
-    for (delay, put_off) in [(0, false), (2 * HOUR, true)] {
+    for (delay, is_shifted) in [(0, false), (2 * HOUR, true)] {
         let mut alliance = alliance(&["m1"]);
         alliance.lend(machine("m2", "ya-1", MachineClass::Mill), &[(EIGHT + delay, MONDAY + 10 * DAY)]);
         alliance.lend(machine("l1", "ya-2", MachineClass::Lathe), &OPEN);
@@ -241,7 +241,7 @@ fn repair_works_when_the_next_plant_is_offline() {
         go_offline(&mut alliance, "ya-2");
         assert_eq!(alliance.happens("m1", down(EIGHT + 12 * HOUR)), None);
         let mut expected = vec![move_to(&id.to_string(), 0, "m2", EIGHT + delay)];
-        expected.extend(put_off.then(|| move_to(&id.to_string(), 1, "l1", turned_at + delay)));
+        expected.extend(is_shifted.then(|| move_to(&id.to_string(), 1, "l1", turned_at + delay)));
         assert_eq!(repaired(&mut alliance, &id), expected);
     }
 }
@@ -293,17 +293,20 @@ fn a_hold_leaves_an_offline_plant_on_confirmation() {
     let hour = order(vec![operation(MachineClass::Mill, "a", 60)]);
     let id = alliance.hold(hour, &[("m2", EIGHT)], HOUR);
     go_offline(&mut alliance, "ya-2");
-    let mut live = Live::new(1, alliance.state.clone());
+    let mut speculative = SpeculativeState::new(1, alliance.state.clone());
     let confirm = alliance.entry(buyer("bo"), Command::Confirm { booking: id });
     let by_another = Entry { caller: buyer("li"), ..confirm.clone() };
-    assert!(live.entry_before(&by_another, &BTreeSet::new()).is_none());
+    assert!(speculative.entry_before(&by_another, &BTreeSet::new()).is_none());
     let all_heard = BTreeSet::new();
-    assert_eq!(live.execute(by_another, &all_heard).expect_err("not li's").reason, Reason::UnknownId);
-    assert_eq!(live.execute(confirm.clone(), &all_heard).expect_err("unheard").reason, Reason::WrongStatus);
-    let moved = live.entry_before(&confirm, &BTreeSet::new()).expect("another place");
-    live.accept(moved).expect("accepted");
-    live.execute(confirm, &all_heard).expect("confirmed");
-    let booking = live.state.bookings().get(&id).expect("the booking");
+    assert_eq!(speculative.execute(by_another, &all_heard).expect_err("not li's").reason, Reason::UnknownId);
+    assert_eq!(
+        speculative.execute(confirm.clone(), &all_heard).expect_err("unheard").reason,
+        Reason::WrongStatus
+    );
+    let moved = speculative.entry_before(&confirm, &BTreeSet::new()).expect("another place");
+    speculative.accept(moved).expect("accepted");
+    speculative.execute(confirm, &all_heard).expect("confirmed");
+    let booking = speculative.state.bookings().get(&id).expect("the booking");
     let place = booking.steps[0].place.as_ref().expect("its place");
     assert_eq!((booking.status, &place.machine, place.start), (Status::Confirmed, &machine_id("m1"), EIGHT));
 }
@@ -388,8 +391,8 @@ fn a_quoted_placement_needs_time_for_notice() {
             refusal_retries: 0,
             answer,
         };
-        let mut live = Live::new(1, alliance.state.clone());
-        let entry = live.book(&wish, alliance.now, &write).expect("booked");
+        let mut speculative = SpeculativeState::new(1, alliance.state.clone());
+        let entry = speculative.book(&wish, alliance.now, &write).expect("booked");
         let Command::Book { placement, .. } = entry.command else { panic!("it books") };
         assert_eq!(placement, [(machine_id("m1"), start)], "quoted on {quoted}, held for {hold_s} s");
     }
@@ -421,14 +424,14 @@ fn a_part_is_awaited_after_its_planned_time() {
 fn work_at_a_disconnected_plant_cannot_be_cancelled() {
     let mut alliance = alliance(&["m1"]);
     let id = alliance.book_mill("a", 60, "m1", EIGHT);
-    let mut live = Live::new(1, alliance.state.clone());
+    let mut speculative = SpeculativeState::new(1, alliance.state.clone());
     let cancel = |caller| alliance.entry(caller, Command::Cancel { booking: id, reason: "".into() });
     let disconnected = BTreeSet::from([PlantId::trusted("ya-1")]);
-    let refusal = live.execute(cancel(buyer("bo")), &disconnected).expect_err("it may be made");
+    let refusal = speculative.execute(cancel(buyer("bo")), &disconnected).expect_err("it may be made");
     assert!(refusal.message.contains("at a plant that is offline"), "{refusal:?}");
-    live.execute(cancel(operator()), &disconnected).expect("an operator may");
-    let mut live = Live::new(1, alliance.state.clone());
-    live.execute(cancel(buyer("bo")), &BTreeSet::new()).expect("its plant hears of it");
+    speculative.execute(cancel(operator()), &disconnected).expect("an operator may");
+    let mut speculative = SpeculativeState::new(1, alliance.state.clone());
+    speculative.execute(cancel(buyer("bo")), &BTreeSet::new()).expect("its plant hears of it");
 }
 
 /// The operation before it has no place for a while, and so it leaves its plant's list.
@@ -500,8 +503,9 @@ fn much_to_choose_from() -> (Alliance, Pool, Order, Vec<quote::Candidate>) {
 fn a_quote_shortlists_the_best_and_the_cheaper_options() {
     let (alliance, pool, wanted, all) = much_to_choose_from();
     let offered = quote::quoted(&alliance.state, &pool, &wanted, alliance.now).expect("options").options;
-    let is_offered = |way: &quote::Candidate| offered.iter().any(|(option, _)| option.seats == way.seats);
-    assert!(all.iter().filter(|way| !way.best_for.is_empty()).all(is_offered));
+    let is_offered =
+        |candidate: &quote::Candidate| offered.iter().any(|(option, _)| option.seats == candidate.seats);
+    assert!(all.iter().filter(|candidate| !candidate.best_for.is_empty()).all(is_offered));
     assert_eq!(offered.len(), quote::OPTIONS_MAX);
     // Of the greenest nothing else is asked.
     let others = offered.iter().filter(|(option, _)| option.best_for != [Objective::Greenest]);
@@ -519,10 +523,12 @@ fn a_refusal_names_the_nearest_acceptable_terms() {
         let least = refusal.accepted.split([' ', ',']).nth(2).and_then(|least| least.parse::<i64>().ok());
         (refusal.reason, least)
     };
-    let ways = || all.iter().map(|way| (way.completes_at, way.price.total_fen()));
-    let soonest_for = |most| ways().filter(|way| way.1 <= most).map(|way| way.0).min();
-    let cheapest_by = |then| ways().filter(|way| way.0 <= then).map(|way| way.1).min();
-    let (too_soon, (then, most)) = (EIGHT + HOUR, ways().nth(all.len() / 2).expect("a way"));
+    let candidates = || all.iter().map(|candidate| (candidate.completes_at, candidate.price.total_fen()));
+    let soonest_for =
+        |most| candidates().filter(|candidate| candidate.1 <= most).map(|candidate| candidate.0).min();
+    let cheapest_by =
+        |then| candidates().filter(|candidate| candidate.0 <= then).map(|candidate| candidate.1).min();
+    let (too_soon, (then, most)) = (EIGHT + HOUR, candidates().nth(all.len() / 2).expect("a way"));
     assert_eq!(told(Some(too_soon), None), (Reason::LaterThanTerms, soonest_for(i64::MAX)));
     assert_eq!(told(Some(too_soon), Some(most)), (Reason::LaterThanTerms, soonest_for(most)));
     assert_eq!(told(None, Some(1)), (Reason::PriceAboveTerms, cheapest_by(i64::MAX)));

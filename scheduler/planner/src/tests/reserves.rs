@@ -3,7 +3,7 @@
 use crate::optimise::{Optimiser, Problem};
 use crate::orders::BookingRequest;
 use crate::pool::Pool;
-use crate::search::{self, Means, Need, Way};
+use crate::search::{self, AllowedMoves, PlacementOption, PlacementRequest};
 use crate::view::View;
 use crate::{orders, proposal, quote, repair};
 use millpool_alliance::fulfilment::Rules;
@@ -77,10 +77,10 @@ fn a_booking_is_promised_what_its_quote_showed() {
     alliance.book_mill("b", 60, "m1", START);
     let order = order(vec![operation(Mill, "a", 120), operation(Mill, "b", 90)]);
     let offers = orders::plain_offers(View::of(&alliance.state), &pool(&alliance), &order, alliance.now);
-    let Way { option, promised_by: by, forecast, .. } = offers.unwrap().ways.remove(0);
-    assert!(option.completes_at < forecast.likely_at && forecast.likely_at < by);
+    let PlacementOption { candidate, promised_by: by, forecast, .. } = offers.unwrap().options.remove(0);
+    assert!(candidate.completes_at < forecast.likely_at && forecast.likely_at < by);
     assert_eq!(forecast.confidence_bp(by), 9500);
-    let seats: Vec<_> = option.seats.iter().map(|(machine, start)| (machine.as_str(), *start)).collect();
+    let seats: Vec<_> = candidate.seats.iter().map(|(machine, start)| (machine.as_str(), *start)).collect();
     let id = alliance.book(order, &seats);
     assert_eq!(alliance.booking(&id).promise.by, by);
 }
@@ -90,8 +90,8 @@ fn a_deadline_cuts_the_reserve_and_the_confidence() {
     let (alliance, by) = (shop(9500), START + 2 * HOUR + 20 * MINUTE);
     let order = Order { deadline: Some(by), ..two_hours(by) };
     let terms = Terms::default();
-    let need = Need::new(&order, &terms, Means::PLAIN);
-    let best = search::plan(View::of(&alliance.state), &pool(&alliance), &need).unwrap().best();
+    let request = PlacementRequest::new(&order, &terms, AllowedMoves::PLAIN);
+    let best = search::plan(View::of(&alliance.state), &pool(&alliance), &request).unwrap().best();
     assert!((6000..8000).contains(&best.forecast.confidence_bp(by)));
 }
 

@@ -42,7 +42,7 @@ impl Backoff {
     }
 
     /// Keeps a clock that was set back from lengthening the pause.
-    pub(super) fn follow_clock(&mut self, now: u64) {
+    pub(super) fn clamp_to_clock(&mut self, now: u64) {
         self.failed_at = self.failed_at.min(now);
     }
 

@@ -41,7 +41,7 @@ impl Issued {
     }
 
     /// Moves the renewal to a random time in the authority's window, unless that outlasts the certificate.
-    pub(super) fn follow_advice(&mut self, window: Range<u64>, random: u32) {
+    pub(super) fn apply_renewal_advice(&mut self, window: Range<u64>, random: u32) {
         if !window.contains(&self.renew_at) && window.end < self.expires_at {
             self.renew_at = window.start + u64::from(random) % (window.end - window.start);
         }

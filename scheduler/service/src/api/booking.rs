@@ -128,11 +128,11 @@ fn read_wish(
         {
             lots.push(Lot {
                 quantity: lot[0].sub_lot_quantity.into(),
-                placement: read_seats(lot, order.route.len())?,
+                placement: read_assignments(lot, order.route.len())?,
             });
         }
         if lots.is_empty() {
-            quoted = Some(read_seats(&option.assignments, order.route.len())?);
+            quoted = Some(read_assignments(&option.assignments, order.route.len())?);
         }
         // An option booked as quoted is owed what it said, wherever it is placed in the end.
         if let Some(price) = option.price {
@@ -149,7 +149,10 @@ fn read_wish(
     Ok((BookingRequest { buyer, order: Arc::new(order), terms, quoted, hold_s }, lots, claims))
 }
 
-fn read_seats(assignments: &[v1::Assignment], operations: usize) -> Result<Vec<(MachineId, i64)>, Refusal> {
+fn read_assignments(
+    assignments: &[v1::Assignment],
+    operations: usize,
+) -> Result<Vec<(MachineId, i64)>, Refusal> {
     if assignments.len() != operations {
         return Err(Refusal::of_field(
             Reason::InvalidField,

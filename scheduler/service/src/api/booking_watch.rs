@@ -54,7 +54,7 @@ pub(super) async fn watch(
             Some(after) => after,
             None => present(&core, &scope, &writer).await?,
         };
-        follow(&core, &scope, &writer, after).await
+        stream_changes(&core, &scope, &writer, after).await
     });
     Ok(answers)
 }
@@ -121,7 +121,7 @@ async fn tell(
     Ok(())
 }
 
-async fn follow(
+async fn stream_changes(
     core: &Core,
     scope: &Scope,
     writer: &Writer<v1::WatchBookingsResponse>,

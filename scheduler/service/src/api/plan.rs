@@ -192,13 +192,13 @@ pub(super) async fn watch_plan(
     }
     let (writer, answers) = stream::channel(core.held.of(&caller));
     tokio::spawn(async move {
-        let _: Result<(), Gone> = follow(&core, &standing, &writer).await;
+        let _: Result<(), Gone> = stream_figures(&core, &standing, &writer).await;
     });
     Ok(answers)
 }
 
 /// Sends the newest figures whenever the plan has changed: a reader who is behind skips to the present.
-async fn follow(
+async fn stream_figures(
     core: &Core,
     standing: &Standing,
     writer: &Writer<v1::WatchPlanResponse>,

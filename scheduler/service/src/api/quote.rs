@@ -6,7 +6,7 @@ use super::status::{self, refused};
 use crate::consensus::View;
 use crate::planner::pool::booked_ahead_s;
 use crate::planner::quote::is_long;
-use crate::planner::{Failure, Offers, Way, notes};
+use crate::planner::{Failure, Offers, PlacementOption, notes};
 use crate::replica::Replica;
 use crate::wire::{Mapped as _, booking as wire};
 use millpool_alliance::window::LATEST;
@@ -55,7 +55,7 @@ async fn improved(core: &Core, caller: Caller, order: &Order, automatic: &Automa
     };
     let mut quoted = core.planner.complete_offers(caller, order, fast, newest).await?;
 
-    let soonest = quoted.ways.first().map(|way| &way.option);
+    let soonest = quoted.options.first().map(|option| &option.candidate);
     let first =
         soonest.map(|option| [notes::late(order, option.completes_at), notes::split(&option.sub_lots)]);
     quoted.notes.splice(0..0, first.into_iter().flatten().flatten().chain(automatic.notes(order)));
@@ -111,11 +111,11 @@ fn quote_answer(
     }
     match quoted {
         Ok(mut quoted) => {
-            quoted.notes.extend(crate::planner::fulfilment::notes(state, caller, order, &quoted.ways));
+            quoted.notes.extend(crate::planner::fulfilment::notes(state, caller, order, &quoted.options));
             quoted.notes.extend(crate::planner::learned_notes(state, &caller.id, order));
             Ok(v1::QuoteResponse {
                 header: Some(core.header(revision)),
-                options: quoted.ways.iter().map(|way| option(state, quoted.now, order, way)).collect(),
+                options: quoted.options.iter().map(|found| option(state, quoted.now, order, found)).collect(),
                 obstacles: Vec::new(),
                 notes: order::shown(quoted.notes),
             })
@@ -136,7 +136,7 @@ fn quote_answer(
 }
 
 /// A way that was found at `now`, as the API shows it.
-pub(super) fn option(state: &State, now: i64, order: &Order, way: &Way) -> v1::Option {
+pub(super) fn option(state: &State, now: i64, order: &Order, option: &PlacementOption) -> v1::Option {
     // Work that is to begin soon can be booked as it stands for as long as it lies ahead of what the machine takes by then.
     let bookable_until = |((machine, start), end): (&(MachineId, i64), &i64)| {
         let window = millpool_alliance::Window::new(*start, *end);
@@ -144,7 +144,7 @@ pub(super) fn option(state: &State, now: i64, order: &Order, way: &Way) -> v1::O
         start - lead.unwrap_or(0)
     };
     let operations = order.route.len();
-    let Way { option: c, promised_by: promised_by_s, forecast, claims, .. } = way;
+    let PlacementOption { candidate: c, promised_by: promised_by_s, forecast, claims, .. } = option;
 
     let lots = c.seats.chunks(operations).enumerate().map(|(index, seats)| {
         let lot = order.lot_of(c.sub_lots.get(index).copied().unwrap_or(order.quantity));
@@ -152,7 +152,10 @@ pub(super) fn option(state: &State, now: i64, order: &Order, way: &Way) -> v1::O
     });
     let supplies = order.supplies().any().then(|| {
         let listed = wire::supply_amounts(lots);
-        v1::SupplyAmounts { delivery_fen: (listed.delivery_fen - way.delivery_saving_fen).max(0), ..listed }
+        v1::SupplyAmounts {
+            delivery_fen: (listed.delivery_fen - option.delivery_saving_fen).max(0),
+            ..listed
+        }
     });
     let one_off_fen =
         order.booked_answer().filter(|_| state.prices_by_lines()).map_or(0, |it| it.one_off_fen);
@@ -181,7 +184,7 @@ pub(super) fn option(state: &State, now: i64, order: &Order, way: &Way) -> v1::O
         promised_by_s: *promised_by_s,
         price: Some(v1::Price {
             supplies,
-            ..wire::price_with_extras(&c.price, way.premium_fen, one_off_fen)
+            ..wire::price_with_extras(&c.price, option.premium_fen, one_off_fen)
         }),
         overtime: claims.iter().map(|claim| claim.wire()).collect(),
         carbon: Some(v1::Carbon { is_estimated, ..wire::carbon(&c.carbon) }),

@@ -22,7 +22,7 @@ fn morning_s(day: i64) -> i64 {
     FIRST_MORNING_S + day * DAY
 }
 
-async fn follow_the_plan(export: Export) {
+async fn work_to_plan(export: Export) {
     let mut floor = Floor::new(export.jobs(), export.detail);
     let office = Office::open(&export, &floor).await;
     let open_at_first = floor.open_jobs();
@@ -162,7 +162,7 @@ macro_rules! mornings {
 
             #[tokio::test(start_paused = true)]
             async fn a_plan_that_is_followed_stays() {
-                follow_the_plan(Export::generated($detail, $seed)).await;
+                work_to_plan(Export::generated($detail, $seed)).await;
             }
 
             #[tokio::test(start_paused = true)]
@@ -173,7 +173,7 @@ macro_rules! mornings {
             #[tokio::test(start_paused = true)]
             #[ignore = "needs public data: make conformance"]
             async fn conformance_of_a_plan_that_is_followed() {
-                follow_the_plan(Export::job_shop($detail)).await;
+                work_to_plan(Export::job_shop($detail)).await;
             }
 
             #[tokio::test(start_paused = true)]

@@ -134,7 +134,7 @@ impl<'a> Search<'a> {
     }
 
     /// Steers later insertions by the relaxation, and continues from its rounded solution if that is the better plan.
-    pub fn follow(&mut self, mut guide: Guide, stop: &dyn Fn() -> bool) {
+    pub fn adopt_guide(&mut self, mut guide: Guide, stop: &dyn Fn() -> bool) {
         self.calibrate(stop);
         if !self.state.is_anchored() && self.guide.is_none() {
             let mut rounded = guide.round(self.instance, stop);

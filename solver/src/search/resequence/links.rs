@@ -53,7 +53,13 @@ impl<'a> Sequences<'a> {
 
     /// Puts operation `o` right after another on a machine, or first, if that adds at most `slack`. Returns whether it is now
     /// somewhere after that one on the machine.
-    pub(crate) fn try_follow(&mut self, o: usize, machine: usize, after: Option<usize>, slack: Fen) -> bool {
+    pub(crate) fn try_place_after(
+        &mut self,
+        o: usize,
+        machine: usize,
+        after: Option<usize>,
+        slack: Fen,
+    ) -> bool {
         let (t, after) = (self.task_of[o], after.map_or(NONE, |after| self.task_of[after]));
         let Some(task @ &Task { op, .. }) = self.tasks.get(t) else { return false };
         let is_there = (task.mode.machine, task.previous) == (machine, after);

@@ -166,7 +166,7 @@ impl Turning {
             let relief = [relief(b'I', b'U'), 0.0, relief(b'K', b'W')];
             let passes = positive(block.get(b'D').or(setting.get(b'R')))? as u32;
             for left in (1..passes).rev() {
-                follow(
+                trace_contour(
                     &mut control.machine,
                     &contour,
                     scale(relief, f64::from(left) / f64::from(passes - 1)),
@@ -179,7 +179,7 @@ impl Turning {
             let retract = control.increment(&setting, b'R').unwrap_or(RETRACT);
             clear(&mut control.machine, &contour, axes, depth, retract)?;
         }
-        follow(&mut control.machine, &contour, [0.0; 3], start)
+        trace_contour(&mut control.machine, &contour, [0.0; 3], start)
     }
 }
 
@@ -191,7 +191,7 @@ fn thread_pass(machine: &mut Machine, end: Vector, taper: f64) -> Result {
     machine.rapid(start)
 }
 
-fn follow(machine: &mut Machine, contour: &[Vector], offset: Vector, back_to: Vector) -> Result {
+fn trace_contour(machine: &mut Machine, contour: &[Vector], offset: Vector, back_to: Vector) -> Result {
     machine.rapid(add(contour[0], offset))?;
     contour[1..].iter().try_for_each(|point| machine.line(add(*point, offset)))?;
     machine.rapid(back_to)

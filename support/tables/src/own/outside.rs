@@ -167,7 +167,7 @@ fn attach(before: &mut OwnStep, read: &Read) {
     add_wait(before, read);
 
     let mut joined = match state(before) {
-        Some(earlier) => Some(followed_by(earlier, &read.step)),
+        Some(earlier) => Some(merged_progress(earlier, &read.step)),
         None => next,
     };
     // Sent parts would finish a step that the export calls open.
@@ -191,7 +191,7 @@ fn attach(before: &mut OwnStep, read: &Read) {
 }
 
 /// The state of two outside steps as one: the first one's status, and the return from the second.
-fn followed_by(first: OwnOutsideProgress, second: &OwnStep) -> OwnOutsideProgress {
+fn merged_progress(first: OwnOutsideProgress, second: &OwnStep) -> OwnOutsideProgress {
     let stated_s = state(second).map(|state| state.back_at_s).filter(|at_s| *at_s > 0);
     let implied_s = (first.back_at_s > 0).then(|| first.back_at_s + i64::from(second.wait_s));
     OwnOutsideProgress { back_at_s: stated_s.or(implied_s).unwrap_or(0), ..first }

@@ -4,7 +4,7 @@ use super::lines::{Line, Standing};
 use super::progress::{done_in, made};
 use super::read_step::{Read, Report, pieces_done};
 use super::statuses;
-use super::steps::Way;
+use super::steps::Alternative;
 use crate::cell::{Record, unusable};
 use crate::columns::Field as F;
 use crate::header::Column;
@@ -14,11 +14,16 @@ use crate::words::{mentions, share, spaced};
 use millpool_proto::v1::{OwnOutsideProgress, OwnOutsideStatus, OwnProgress};
 
 impl Report {
-    pub fn read(ways: &[Way], line: &Line) -> Self {
-        let record = ways[0].record;
+    pub fn read(alternatives: &[Alternative], line: &Line) -> Self {
+        let record = alternatives[0].record;
         let status = line.detail.status_field(record);
-        let rows = || ways.iter().flat_map(|way| std::iter::once(&way.record).chain(&way.repeats));
-        let combine = |a: u32, b: u32| if ways[0].adds_reports { a.saturating_add(b) } else { a.max(b) };
+        let rows = || {
+            alternatives
+                .iter()
+                .flat_map(|alternative| std::iter::once(&alternative.record).chain(&alternative.repeats))
+        };
+        let combine =
+            |a: u32, b: u32| if alternatives[0].adds_reports { a.saturating_add(b) } else { a.max(b) };
 
         // The count of an order with one step is that step's.
         let counts_step = record.source.header.first_of(&[F::Done, F::Remaining]).is_some()

@@ -5,7 +5,7 @@ use super::fleet::{Fleet, Place, is_unassigned};
 use super::lines::{Line, Standing};
 use super::progress::{self, QUANTITY_MAX};
 use super::read_step::{Read, Report, WAIT_MAX_D, add_wait, is_timed, no_machining, pieces_done};
-use super::steps::{self, Way};
+use super::steps::{self, Alternative};
 use super::{constraints, dropped, outside, reports, statuses};
 use crate::cell::clipped;
 use crate::columns::Field as F;
@@ -97,14 +97,17 @@ pub(super) fn read(
         return 0;
     }
     // A step that can be done here or outside is planned here.
-    for ways in steps.iter_mut().filter(|ways| ways.len() > 1) {
-        let here =
-            ways.iter().position(|way| matches!(place(way, &timed(way, line), fleet), Place::Machines(_)));
-        ways.rotate_left(here.unwrap_or(0));
+    for alternatives in steps.iter_mut().filter(|alternatives| alternatives.len() > 1) {
+        let here = alternatives.iter().position(|alternative| {
+            matches!(place(alternative, &timed(alternative, line), fleet), Place::Machines(_))
+        });
+        alternatives.rotate_left(here.unwrap_or(0));
     }
 
-    let (mut route, sources): (Vec<Read>, Vec<&[Way]>) =
-        steps.iter().filter_map(|ways| Some((step(ways, line, fleet)?, &ways[..]))).unzip();
+    let (mut route, sources): (Vec<Read>, Vec<&[Alternative]>) = steps
+        .iter()
+        .filter_map(|alternatives| Some((step(alternatives, line, fleet)?, &alternatives[..])))
+        .unzip();
     constraints.read(route.iter_mut().map(|read| &mut read.step).zip(sources), line);
     if line.cluster_merges() {
         dropped::restore(&mut route, line, fleet);
@@ -154,13 +157,14 @@ fn omit_unreported_progress(line: &mut Line) {
 }
 
 /// A step with the times of one row.
-fn timed(way: &Way, line: &Line) -> OwnStep {
-    let (record, quantity) = (way.row_with(&WORK).unwrap_or(way.record), line.order.quantity.into());
+fn timed(alternative: &Alternative, line: &Line) -> OwnStep {
+    let (record, quantity) =
+        (alternative.row_with(&WORK).unwrap_or(alternative.record), line.order.quantity.into());
     if !record.has_column(F::RunPerLot) && !line.rows.first().has_column(F::OrderTime) {
         record.fill(F::Run);
     }
-    let times = if std::ptr::eq(record, way.record) {
-        Times::read(&line.rows.steps, way.at, quantity)
+    let times = if std::ptr::eq(record, alternative.record) {
+        Times::read(&line.rows.steps, alternative.at, quantity)
     } else {
         Times::read(&[record], 0, quantity)
     };
@@ -182,7 +186,7 @@ fn timed(way: &Way, line: &Line) -> OwnStep {
         pieces_per_cycle: pieces as u32,
         lot_s: seconds(times.lot),
         wait_s: seconds(times.wait),
-        transfer_batch: way
+        transfer_batch: alternative
             .row_with(&[F::Transfer])
             .and_then(|record| record.count(F::Transfer, 0..=QUANTITY_MAX))
             .unwrap_or(0),
@@ -190,11 +194,11 @@ fn timed(way: &Way, line: &Line) -> OwnStep {
     }
 }
 
-fn place(way: &Way, step: &OwnStep, fleet: &mut Fleet) -> Place {
-    let record = way.record;
+fn place(alternative: &Alternative, step: &OwnStep, fleet: &mut Fleet) -> Place {
+    let record = alternative.record;
     let named = [F::Machine, F::Group]
         .into_iter()
-        .filter_map(|field| Some((way.row_with(&[field])?, field)))
+        .filter_map(|field| Some((alternative.row_with(&[field])?, field)))
         .min_by_key(|(record, field)| record.cell(*field).is_some_and(|cell| is_unassigned(&cell.text)));
     let is_marked =
         record.texts(F::Outsourced).any(|text| yes_or_no(text).unwrap_or_else(|| says_outsourced(text)));
@@ -203,10 +207,13 @@ fn place(way: &Way, step: &OwnStep, fleet: &mut Fleet) -> Place {
     let has_dates = outside::DATES.iter().any(|field| record.has(*field));
     let only_waits = named.is_none() && !is_timed(step) && (has_lead || has_dates || step.wait_s > 0);
     match named {
-        _ if is_marked || has_vendor || only_waits || says_outsourced(way.name) => Place::Outside,
+        _ if is_marked || has_vendor || only_waits || says_outsourced(alternative.name) => Place::Outside,
         Some((record, field)) => fleet.place(record, field),
         None if record.fill(F::Machine) => fleet.place(record, F::Machine),
-        None if !way.name.is_empty() && !record.has_column(F::Machine) && !record.has_column(F::Group) => {
+        None if !alternative.name.is_empty()
+            && !record.has_column(F::Machine)
+            && !record.has_column(F::Group) =>
+        {
             record.findings.note(
                 0,
                 msg!(
@@ -223,8 +230,8 @@ fn place(way: &Way, step: &OwnStep, fleet: &mut Fleet) -> Place {
     }
 }
 
-fn step<'a>(ways: &[Way<'a>], line: &Line, fleet: &mut Fleet) -> Option<Read<'a>> {
-    let (first, record) = (&ways[0], ways[0].record);
+fn step<'a>(alternatives: &[Alternative<'a>], line: &Line, fleet: &mut Fleet) -> Option<Read<'a>> {
+    let (first, record) = (&alternatives[0], alternatives[0].record);
     let mut step = timed(first, line);
     let mut progress = first.progress.clone();
     match place(first, &step, fleet) {
@@ -248,16 +255,16 @@ fn step<'a>(ways: &[Way<'a>], line: &Line, fleet: &mut Fleet) -> Option<Read<'a>
         [only] if only.kind() == OwnChoiceKind::Machine => only.name.clone(),
         _ => String::new(),
     };
-    if progress.is_running && ways.len() > 1 {
+    if progress.is_running && alternatives.len() > 1 {
         progress.machine = runs_on(&step.choices);
     }
-    for way in &ways[1..] {
-        let other = timed(way, line);
-        let Place::Machines(choices) = place(way, &other, fleet) else { continue };
-        if way.progress.is_running && !progress.is_running {
+    for alternative in &alternatives[1..] {
+        let other = timed(alternative, line);
+        let Place::Machines(choices) = place(alternative, &other, fleet) else { continue };
+        if alternative.progress.is_running && !progress.is_running {
             (progress.is_running, progress.machine) = (true, runs_on(&choices));
         }
-        add_alternative(&mut step, other, choices, way.record.has(F::Setup), line.order.quantity);
+        add_alternative(&mut step, other, choices, alternative.record.has(F::Setup), line.order.quantity);
     }
     if step.choices.len() > CHOICES_MAX {
         record.problem(
@@ -274,7 +281,7 @@ fn step<'a>(ways: &[Way<'a>], line: &Line, fleet: &mut Fleet) -> Option<Read<'a>
     let mut report = Report::default();
     if line.cluster_merges() {
         step.number = clipped(&steps::number_text(first.number), NUMBER_CHARS_MAX);
-        report = Report::read(ways, line);
+        report = Report::read(alternatives, line);
     }
 
     progress.is_running &= progress.pieces_done < line.order.quantity;

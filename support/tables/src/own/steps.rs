@@ -15,7 +15,7 @@ use millpool_proto::v1::OwnProgress;
 use std::collections::HashSet;
 
 /// One way to do a step.
-pub(super) struct Way<'a> {
+pub(super) struct Alternative<'a> {
     pub record: &'a Record<'a>,
     /// Its index among the order's step rows.
     pub at: usize,
@@ -33,7 +33,7 @@ pub(super) struct Way<'a> {
     pub adds_reports: bool,
 }
 
-impl<'a> Way<'a> {
+impl<'a> Alternative<'a> {
     /// The row that has one of these fields: the order's own, or else the routing's.
     pub fn row_with(&self, fields: &[F]) -> Option<&'a Record<'a>> {
         [Some(self.record), self.standard]
@@ -67,7 +67,7 @@ pub(super) fn listed_names(line: &Line) -> HashSet<String> {
 }
 
 /// Asks about an order's only row if it seems to list a whole route, such as `saw, turn, wash`.
-fn check_single_step(way: &Way) {
+fn check_single_step(alternative: &Alternative) {
     const ARROWS: [char; 4] = ['→', '>', '＞', '⇒'];
     const SEPARATORS: [char; 10] = [',', '，', '、', ';', '；', '+', '＋', '/', '|', '\n'];
     let count = |text: &str| {
@@ -77,12 +77,13 @@ fn check_single_step(way: &Way) {
     };
 
     // One machine often makes several cuts in one step.
-    let lists_steps = count(way.name) > 1
-        && (way.row_with(&[F::Machine, F::Group]).is_none() || count(way.place()) == count(way.name));
-    let (text, fields) = match way.place() {
+    let lists_steps = count(alternative.name) > 1
+        && (alternative.row_with(&[F::Machine, F::Group]).is_none()
+            || count(alternative.place()) == count(alternative.name));
+    let (text, fields) = match alternative.place() {
         place if place.contains(ARROWS) => (place, [F::Machine, F::Group]),
-        _ if way.number.is_none() && (lists_steps || way.name.contains(ARROWS)) => {
-            (way.name, [F::Process, F::Operation])
+        _ if alternative.number.is_none() && (lists_steps || alternative.name.contains(ARROWS)) => {
+            (alternative.name, [F::Process, F::Operation])
         }
         _ => return,
     };
@@ -92,7 +93,7 @@ fn check_single_step(way: &Way) {
         "'{text}' looks like several steps; give each its own row and time, or read it as one step",
         text = excerpt(text)
     );
-    way.record.ask("route-in-one-cell", &fields, &[REFUSE, "one-step"], question);
+    alternative.record.ask("route-in-one-cell", &fields, &[REFUSE, "one-step"], question);
 }
 
 fn name<'a>(record: &'a Record) -> &'a str {
@@ -101,10 +102,10 @@ fn name<'a>(record: &'a Record) -> &'a str {
 }
 
 /// The steps in sequence. None is empty.
-pub(super) fn read<'a>(line: &Line<'a>) -> Vec<Vec<Way<'a>>> {
+pub(super) fn read<'a>(line: &Line<'a>) -> Vec<Vec<Alternative<'a>>> {
     let by_status = !line.rows.steps[0].has_column(F::StepStatus)
         && (line.detail.has_status_by_step || progress::has_step_statuses(line));
-    let ways = line.rows.steps.iter().enumerate().filter_map(|(at, record)| {
+    let alternatives = line.rows.steps.iter().enumerate().filter_map(|(at, record)| {
         let (number, name) = (step_number(record), name(record));
         let is_same = |other: &&Record| {
             let (their_number, their_name) = (step_number(other), self::name(other));
@@ -115,7 +116,7 @@ pub(super) fn read<'a>(line: &Line<'a>) -> Vec<Vec<Way<'a>>> {
             agree.contains(&Some(true)) && !agree.contains(&Some(false))
         };
         let standard = line.rows.fallback.iter().copied().find(is_same);
-        Some(Way {
+        Some(Alternative {
             record,
             at,
             standard,
@@ -127,35 +128,35 @@ pub(super) fn read<'a>(line: &Line<'a>) -> Vec<Vec<Way<'a>>> {
             progress: progress::of_step(record, line, if by_status { F::Status } else { F::StepStatus })?,
         })
     });
-    let mut steps = Vec::<Vec<Way>>::new();
-    for way in in_sequence(ways.collect()) {
-        let reach = if way.number.is_some() { steps.len() } else { 1 };
+    let mut steps = Vec::<Vec<Alternative>>::new();
+    for alternative in in_sequence(alternatives.collect()) {
+        let reach = if alternative.number.is_some() { steps.len() } else { 1 };
         let same = steps
             .iter_mut()
             .rev()
             .take(reach)
-            .take_while(|step| step[0].number == way.number)
-            .find(|step| step[0].name == way.name);
+            .take_while(|step| step[0].number == alternative.number)
+            .find(|step| step[0].name == alternative.name);
         let Some(step) = same else {
-            steps.push(vec![way]);
+            steps.push(vec![alternative]);
             continue;
         };
         // An export repeats a step for each of the order's materials, deliveries or reports.
         let repeated = step.iter_mut().find(|other| {
-            way.number.is_some()
-                && STEP.iter().all(|field| other.record.folded(*field) == way.record.folded(*field))
+            alternative.number.is_some()
+                && STEP.iter().all(|field| other.record.folded(*field) == alternative.record.folded(*field))
         });
         if let Some(other) = repeated {
-            way.record.note(msg!("table-step-repeated", "rows that repeat a step are read once"));
-            other.reports.extend(way.reports);
-            other.repeats.push(way.record);
-        } else if is_alternative(&step[0], &way) {
-            step.push(way);
+            alternative.record.note(msg!("table-step-repeated", "rows that repeat a step are read once"));
+            other.reports.extend(alternative.reports);
+            other.repeats.push(alternative.record);
+        } else if is_alternative(&step[0], &alternative) {
+            step.push(alternative);
         } else {
-            steps.push(vec![way]);
+            steps.push(vec![alternative]);
         }
     }
-    steps.iter_mut().for_each(|ways| combine_reports(ways, line.order.quantity));
+    steps.iter_mut().for_each(|alternatives| combine_reports(alternatives, line.order.quantity));
     finish_before_current(&mut steps, line);
 
     // A step that is in the plan has been accepted before.
@@ -167,15 +168,15 @@ pub(super) fn read<'a>(line: &Line<'a>) -> Vec<Vec<Way<'a>>> {
     steps
 }
 
-/// Gives each way the pieces done of the whole step.
-fn combine_reports(ways: &mut [Way], quantity: u32) {
-    let reports = ways.iter().flat_map(|Way { reports, .. }| {
+/// Gives each alternative the pieces done of the whole step.
+fn combine_reports(alternatives: &mut [Alternative], quantity: u32) {
+    let reports = alternatives.iter().flat_map(|Alternative { reports, .. }| {
         if reports.iter().all(|count| *count == reports[0]) { &reports[..1] } else { &reports[..] }
     });
     let sum = reports.clone().copied().fold(0, u32::saturating_add).min(quantity);
     let largest = reports
         .copied()
-        .chain(ways.iter().map(|way| way.progress.pieces_done))
+        .chain(alternatives.iter().map(|alternative| alternative.progress.pieces_done))
         .max()
         .unwrap_or(0)
         .min(quantity);
@@ -184,70 +185,80 @@ fn combine_reports(ways: &mut [Way], quantity: u32) {
             "table-ask-reports",
             "several rows report pieces for this step; do they add up, or is the largest number the total?"
         );
-        ways[0].record.guess("step-reports", F::StepDone, &["sum", "largest"], question) == "sum"
+        alternatives[0].record.guess("step-reports", F::StepDone, &["sum", "largest"], question) == "sum"
     };
-    ways[0].adds_reports = adds;
-    ways.iter_mut().for_each(|way| way.progress.pieces_done = if adds { sum } else { largest });
+    alternatives[0].adds_reports = adds;
+    alternatives
+        .iter_mut()
+        .for_each(|alternative| alternative.progress.pieces_done = if adds { sum } else { largest });
 }
 
 /// An order whose routing is in another sheet may name the step that it has reached.
-fn finish_before_current(steps: &mut [Vec<Way>], line: &Line) {
+fn finish_before_current(steps: &mut [Vec<Alternative>], line: &Line) {
     let (order, routing) = (line.rows.first(), &line.rows.steps[0].source.header);
     if name(order).is_empty() || !routing.is_routing() || routing.first_of(&progress::FIELDS).is_some() {
         return;
     }
-    let Some(at) = steps.iter().position(|ways| ways[0].name == name(order)) else { return };
+    let Some(at) = steps.iter().position(|alternatives| alternatives[0].name == name(order)) else { return };
     let question = msg!(
         "table-ask-current-step",
         "the order names one step of its routing; are the steps before it finished?"
     );
     if order.guess("earlier-steps", F::Process, &["finished", "open"], question) == "finished" {
-        steps[..at].iter_mut().flatten().for_each(|way| way.progress.pieces_done = line.order.quantity);
+        steps[..at]
+            .iter_mut()
+            .flatten()
+            .for_each(|alternative| alternative.progress.pieces_done = line.order.quantity);
     }
 }
 
-fn in_sequence(mut ways: Vec<Way>) -> Vec<Way> {
+fn in_sequence(mut alternatives: Vec<Alternative>) -> Vec<Alternative> {
     // A row with only a machine and its times belongs to the step above.
-    for at in 1..ways.len() {
-        if ways[at].number.is_none() && ways[at].name.is_empty() {
-            (ways[at].number, ways[at].name) = (ways[at - 1].number, ways[at - 1].name);
+    for at in 1..alternatives.len() {
+        if alternatives[at].number.is_none() && alternatives[at].name.is_empty() {
+            (alternatives[at].number, alternatives[at].name) =
+                (alternatives[at - 1].number, alternatives[at - 1].name);
         }
     }
-    if ways.iter().all(|way| way.number.is_none()) {
-        return ways;
+    if alternatives.iter().all(|alternative| alternative.number.is_none()) {
+        return alternatives;
     }
-    for way in ways.iter().filter(|way| way.number.is_none()) {
-        way.record.problem(
+    for alternative in alternatives.iter().filter(|alternative| alternative.number.is_none()) {
+        alternative.record.problem(
             F::Step,
             msg!("table-step-unnumbered", "the order's other steps have numbers; give this one a number too"),
         );
     }
-    let first = ways[0].record;
+    let first = alternatives[0].record;
     if first.source.header.column(F::Step).is_some_and(|column| mentions(&column.title, "编号 编码 code"))
-        && !ways.is_sorted_by_key(|way| way.number)
+        && !alternatives.is_sorted_by_key(|alternative| alternative.number)
     {
         let question = msg!(
             "table-ask-step-order",
             "the operation codes do not ascend; do the steps follow the rows or the numbers?"
         );
         if first.guess("step-order", F::Step, &["rows", "numbers"], question) == "rows" {
-            return ways;
+            return alternatives;
         }
     }
     // Unnamed steps with one number get a sequence that does not depend on the order of the rows, with inspection last.
-    ways.sort_by_cached_key(|way| {
+    alternatives.sort_by_cached_key(|alternative| {
         (
-            way.number,
-            way.name
-                .is_empty()
-                .then(|| (mentions(way.place(), "inspect qc 检"), way.place().is_empty(), way.place())),
+            alternative.number,
+            alternative.name.is_empty().then(|| {
+                (
+                    mentions(alternative.place(), "inspect qc 检"),
+                    alternative.place().is_empty(),
+                    alternative.place(),
+                )
+            }),
         )
     });
-    ways
+    alternatives
 }
 
 /// Whether two rows with the same number and name offer a choice of machines.
-fn is_alternative(first: &Way, next: &Way) -> bool {
+fn is_alternative(first: &Alternative, next: &Alternative) -> bool {
     if first.place() == next.place() || first.place().is_empty() || next.place().is_empty() {
         return false;
     }

@@ -7,16 +7,16 @@ use crate::repository::{read, rust_files, workspace};
 use crate::tokens::{ends_item, is, outside_tests};
 use proc_macro2::{TokenStream, TokenTree};
 
-/// The modules that own the live state, or hand out copies of it or of the applied state.
+/// The modules that own the speculative state, or hand out copies of it or of the applied state.
 const OWNERS: [&str; 8] = [
     "own/commit.rs",
     "requests/handle.rs",
-    "requests/live.rs",
     "requests/local_quotes.rs",
     "requests/planner/format.rs",
     "requests/planner/mod.rs",
     "requests/request.rs",
     "requests/slow.rs",
+    "requests/speculative.rs",
 ];
 /// The modules that try a caller's commands on a copy.
 const TRIALS: [&str; 8] = [

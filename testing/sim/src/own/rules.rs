@@ -138,7 +138,7 @@ impl Plan {
 
 impl Counts {
     /// The rules that an applied entry breaks.
-    pub fn follow(&mut self, before: &State, command: &Command, after: &State) -> Vec<String> {
+    pub fn check_entry(&mut self, before: &State, command: &Command, after: &State) -> Vec<String> {
         if after.own_plans().is_empty() {
             return Vec::new();
         }

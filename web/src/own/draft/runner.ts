@@ -101,7 +101,7 @@ export class DraftRunner {
     this.discard();
     const draftId = (this.draftId = newRequestId());
     this.state.set({ phase: 'planning', takeBack: this.request.takeBack, isRenewed });
-    const outcome = await this.follow(draftId).catch((error): DraftState => ({
+    const outcome = await this.pollDraft(draftId).catch((error): DraftState => ({
       phase: 'failed',
       draft: undefined,
       problem: problemOf(error),
@@ -116,7 +116,7 @@ export class DraftRunner {
     return this.state.get();
   }
 
-  private async follow(draftId: string): Promise<DraftState> {
+  private async pollDraft(draftId: string): Promise<DraftState> {
     let { draft } = await this.service.planOwnWork({ ...this.request, draftId });
     while (draft?.status === OwnDraftStatus.PLANNING && draftId === this.draftId) {
       this.update({ draft });

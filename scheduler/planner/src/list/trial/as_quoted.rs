@@ -70,7 +70,7 @@ impl Trial<'_> {
         let mut staying = Vec::new();
         for (planned, item) in latest_first {
             let objective = items.iter().find(|it| it.row == item.row)?.terms.objective;
-            let can_wait = objective != Objective::Fastest && planned.way.claims.is_empty();
+            let can_wait = objective != Objective::Fastest && planned.placement.claims.is_empty();
             let shared = self.last_delivery(planned, &staying).filter(|_| can_wait);
             if shared.is_none() {
                 staying.push(planned);

@@ -141,11 +141,11 @@ fn choose(
     let subcontract = |quote: &Quote| {
         let number = quote.buyable.number;
         let wait_s = own.numbered(number).map_or(0, |of| of.order.final_wait_s());
-        let arrives = problem.tick(quote.way.promised_by + i64::from(quote.buyable.delivery_s) - wait_s);
+        let arrives = problem.tick(quote.option.promised_by + i64::from(quote.buyable.delivery_s) - wait_s);
         solver::Subcontract::new(
             problem.jobs_of(number),
             arrives.clamp(0, problem.problem.instance.horizon),
-            quote.way.price_fen(),
+            quote.option.price_fen(),
         )
     };
 

@@ -27,7 +27,7 @@ pub struct Package {
 impl Package {
     /// The cost of its overtime and its purchases.
     pub fn total_fen(&self) -> i64 {
-        self.overtime_fen + self.purchases.iter().map(|quote| quote.way.price_fen()).sum::<i64>()
+        self.overtime_fen + self.purchases.iter().map(|quote| quote.option.price_fen()).sum::<i64>()
     }
 
     /// The overtime and the new sequence, to commit after the purchases.
@@ -104,7 +104,7 @@ impl Packer<'_> {
         // An earlier purchase may have taken the time that a later one was quoted. That one is dropped if it is then late.
         for alone in wanted {
             if let Ok(quote) = alone.buyable.best_quote(copy.view())
-                && quote.way.promised_by <= alone.way.promised_by.max(quote.buyable.order.due)
+                && quote.option.promised_by <= alone.option.promised_by.max(quote.buyable.order.due)
                 && let Ok(after) = quote.bought(copy.view(), &self.free.edit.member)
             {
                 copy = after;

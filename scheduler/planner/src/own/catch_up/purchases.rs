@@ -3,7 +3,7 @@
 use crate::orders::{BookingRequest, plan_booking};
 use crate::own::search::Search;
 use crate::pool::Pool;
-use crate::search::{Means, Way};
+use crate::search::{AllowedMoves, PlacementOption};
 use crate::view::{Scratch, View};
 use millpool_alliance::own::{Edit, OwnChange, Purchase};
 use millpool_alliance::{Caller, MemberId, Objective, Order, Refusal, Terms};
@@ -30,7 +30,7 @@ pub struct Quote {
     /// What is quoted.
     pub buyable: Buyable,
     /// The price, the promise and the places.
-    pub way: Way,
+    pub option: PlacementOption,
 }
 
 impl Buyable {
@@ -42,9 +42,15 @@ impl Buyable {
     pub(super) fn quote(&self, state: View<'_>, terms: Terms) -> Result<Quote, Refusal> {
         let wanted = BookingRequest::new(&self.buyer, self.order.clone(), terms);
         let pool = Pool::new(state, state.now());
-        let planned = plan_booking(state, &pool, &self.buyer, &wanted, wanted.need(Means::of(&self.order)));
+        let planned = plan_booking(
+            state,
+            &pool,
+            &self.buyer,
+            &wanted,
+            wanted.placement_request(AllowedMoves::of(&self.order)),
+        );
 
-        Ok(Quote { buyable: self.clone(), way: planned.ways?.swap_remove(0) })
+        Ok(Quote { buyable: self.clone(), option: planned.options?.swap_remove(0) })
     }
 }
 
@@ -52,8 +58,8 @@ impl Quote {
     /// The limits of a booking that is no later and no more expensive.
     pub(super) fn limits(&self) -> Terms {
         Terms {
-            promised_by: Some(self.way.promised_by),
-            price_max_fen: Some(self.way.price_fen().max(1)),
+            promised_by: Some(self.option.promised_by),
+            price_max_fen: Some(self.option.price_fen().max(1)),
             ..Terms::default()
         }
     }
@@ -62,7 +68,9 @@ impl Quote {
         let Buyable { buyer, order, .. } = &self.buyable;
         let wanted = BookingRequest::new(buyer, order.clone(), self.limits());
 
-        Ok(state.after_command(buyer, wanted.command(self.way.layout.clone(), self.way.claims.clone()))?.0)
+        Ok(state
+            .after_command(buyer, wanted.command(self.option.layout.clone(), self.option.claims.clone()))?
+            .0)
     }
 
     /// A copy in which it is booked as quoted, and linked with its delivery time.

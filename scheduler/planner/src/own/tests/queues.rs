@@ -35,7 +35,7 @@ fn settle(alliance: &mut Alliance) {
             alliance.ok(operator(), found.command(id, alliance.revision));
         }
     }
-    if let Some(command) = crate::repair::follow(&alliance.state, &["m1", "m2"].map(machine_id).into()) {
+    if let Some(command) = crate::repair::left_shift(&alliance.state, &["m1", "m2"].map(machine_id).into()) {
         alliance.ok(operator(), command);
     }
 }
@@ -202,7 +202,7 @@ fn only_ready_work_moves_into_free_time_and_is_listed_as_startable() {
     assert_eq!(startable(&alliance), [(ready, 0)]);
     settle(&mut alliance);
     assert_eq!([ready, unsent].map(|id| on_m1(&alliance, id)), [(0, 120), (240, 360)]);
-    assert!(crate::repair::follow(&alliance.state, &[machine_id("m1")].into()).is_none());
+    assert!(crate::repair::left_shift(&alliance.state, &[machine_id("m1")].into()).is_none());
 
     report(&mut alliance, hour(0), started(&ready, 0));
     receive(&mut alliance, unsent);

@@ -25,7 +25,7 @@ impl Queues<'_> {
             let mut first = Change { step: other, place, turn: self.first_useful_turn(other, place), fen: 0 };
             first.place.window.end = first.place.window.start;
 
-            let fen_per_hour = self.orders[self.steps[other].order].stake.fen_per_hour();
+            let fen_per_hour = self.orders[self.steps[other].order].penalty.fen_per_hour();
             self.make_best(other, self.turns_from(first).collect(), fen_per_hour, i64::MAX)?;
         }
         Some(0)

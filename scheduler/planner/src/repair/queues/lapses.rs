@@ -51,7 +51,7 @@ impl Queues<'_> {
 
         let length = self.machines[place.machine].queue.len();
         let turns = self.turns_from(Change { step, place, turn: self.turn_of(step)?, fen: 0 });
-        let fen_per_hour = self.orders[self.steps[step].order].stake.fen_per_hour();
+        let fen_per_hour = self.orders[self.steps[step].order].penalty.fen_per_hour();
         self.make_best(step, turns.filter(|change| change.turn < length).collect(), fen_per_hour, i64::MAX)
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! - `model`: the queues and their steps, which `pool_work` and `own_work` read from the state.
 //! - `timing`: a change of one turn, and the times that follow. It fails if it makes any order late, or later.
-//! - `objective`: what a step's place costs. `stake`: what an order's end does.
+//! - `objective`: what a step's place costs. `penalty`: what an order's end does.
 //! - `turns`: an order that is displaced or short of reserve takes the turns that others can spare.
 //! - `ejection`: the lots ahead of it choose their turns again.
 //! - `idle`: ready work moves into free time. `lapses`: it moves back if nobody starts it.
@@ -15,8 +15,8 @@ mod lapses;
 mod model;
 mod objective;
 mod own_work;
+mod penalty;
 mod pool_work;
-mod stake;
 mod timing;
 mod turns;
 
@@ -31,7 +31,7 @@ use model::Queues;
 use std::collections::BTreeSet;
 
 /// The moves that use the free time on some machines, and restore the reserves of the orders on them.
-pub(super) fn follow(state: View<'_>, machines: &BTreeSet<MachineId>, may_interrupt: bool) -> Vec<Move> {
+pub(super) fn left_shift(state: View<'_>, machines: &BTreeSet<MachineId>, may_interrupt: bool) -> Vec<Move> {
     let mut queues = Queues { may_interrupt, ..Queues::of(state, state.now()) };
     let machines = queues.indices(machines);
 

@@ -1,6 +1,6 @@
 //! The machines' queues of own and pool steps.
 
-use super::stake::Stake;
+use super::penalty::DueDatePenalty;
 use crate::view::View;
 use millpool_alliance::family::Family;
 use millpool_alliance::line::{Occupation, Phase, Station, Use};
@@ -55,7 +55,7 @@ pub(super) struct Machine<'a> {
 pub(super) struct Order {
     /// Its open steps.
     pub(super) steps: Range<usize>,
-    pub(super) stake: Stake,
+    pub(super) penalty: DueDatePenalty,
 }
 
 pub(super) struct Step<'a> {

@@ -15,7 +15,7 @@ impl Queues<'_> {
 
         if step + 1 == order.steps.end {
             fen += self.risk_fen(step, place);
-            fen += order.stake.tardiness_fen(place.window.end);
+            fen += order.penalty.tardiness_fen(place.window.end);
         }
         fen
     }
@@ -30,7 +30,7 @@ impl Queues<'_> {
         let machine = &self.machines[place.machine];
         let open = if self.steps[last].is_own() { &machine.working } else { &machine.station.open };
 
-        self.orders[self.steps[last].order].stake.risk_fen(open, place.window.end)
+        self.orders[self.steps[last].order].penalty.risk_fen(open, place.window.end)
     }
 
     fn money_fen(&self, step: usize, place: Place) -> i64 {

@@ -1,7 +1,7 @@
 //! A member's own steps in the queues.
 
 use super::model::{Link, Order, Place, Queues, Step, Work};
-use super::stake::Stake;
+use super::penalty::DueDatePenalty;
 use millpool_alliance::own::{OrderView, OwnPlan, Seat, Stage, Task};
 
 impl<'a> Queues<'a> {
@@ -72,8 +72,9 @@ impl<'a> Queues<'a> {
         }
 
         let steps = Some(first..self.steps.len()).filter(|steps| !steps.is_empty())?;
-        let stake = Stake::of_own_order(due, of.order.priority, open.map(|(_, task)| own.left_s(task)));
-        self.orders.push(Order { steps, stake });
+        let penalty =
+            DueDatePenalty::of_own_order(due, of.order.priority, open.map(|(_, task)| own.left_s(task)));
+        self.orders.push(Order { steps, penalty });
         Some(order)
     }
 

@@ -2,7 +2,7 @@
 
 use super::lapses::is_offered_early;
 use super::model::{Link, Order, Place, Queues, Step, Work};
-use super::stake::Stake;
+use super::penalty::DueDatePenalty;
 use crate::pool::available_from;
 use millpool_alliance::fulfilment::JobStage;
 use millpool_alliance::line::{Station, Use};
@@ -36,7 +36,10 @@ impl<'a> Queues<'a> {
         }
 
         if self.steps.len() > first {
-            self.orders.push(Order { steps: first..self.steps.len(), stake: Stake::of_lot(self.state, lot) });
+            self.orders.push(Order {
+                steps: first..self.steps.len(),
+                penalty: DueDatePenalty::of_lot(self.state, lot),
+            });
         }
     }
 

@@ -65,7 +65,7 @@ impl Queues<'_> {
     fn try_ejection(&mut self, step: usize) {
         let mark = self.journal.len();
         let limit_fen = self.added_fen - GAIN_MIN_FEN;
-        let fen_per_hour = self.orders[self.steps[step].order].stake.fen_per_hour();
+        let fen_per_hour = self.orders[self.steps[step].order].penalty.fen_per_hour();
 
         if self.hurry_past(step, fen_per_hour).is_none() || self.added_fen >= limit_fen {
             self.undo(mark);
@@ -102,7 +102,7 @@ impl Queues<'_> {
         let mark = self.journal.len();
         let mut best = None;
         for percent in HASTES_PERCENT {
-            let fen_per_hour = self.orders[order].stake.fen_per_hour() * percent / 100;
+            let fen_per_hour = self.orders[order].penalty.fen_per_hour() * percent / 100;
             if let Some(fen) =
                 attempt(self, fen_per_hour).map(|fen| fen + self.added_fen).filter(|fen| *fen < limit_fen)
             {

@@ -16,8 +16,8 @@ impl Planner {
     /// Gives the audit log its secret, as soon as the format has one.
     pub(super) async fn set_ledger_key(&mut self) {
         let lacks_key = |state: &State| state.format() >= Format::V16 && state.ledger().head().key.is_none();
-        let is_due = match &self.live {
-            Some(live) => lacks_key(&live.state),
+        let is_due = match &self.speculative {
+            Some(speculative) => lacks_key(&speculative.state),
             None => self.consensus.with_view(|view| lacks_key(&view.state.0)),
         };
         if !is_due {

@@ -1,4 +1,4 @@
-//! The planner's loop. It applies each write to the live state, and submits it to the log.
+//! The planner's loop. It applies each write to the speculative state, and submits it to the log.
 
 mod batching;
 mod format;
@@ -6,9 +6,9 @@ mod repairs;
 
 use super::handle::WeakHandle;
 use super::in_flight::{InFlight, Mark, Ticket};
-use super::live::Live;
 use super::queue::Receiver;
 use super::request::{Improved, Intent, Responder, Task, Write};
+use super::speculative::SpeculativeState;
 use crate::clock::Clock;
 use crate::consensus::{self, ProposeError};
 use crate::failure::Failure;
@@ -41,23 +41,23 @@ pub(crate) struct Planner {
     /// For queueing retries.
     handle: WeakHandle,
     in_flight: Arc<InFlight>,
-    live: Option<Live>,
-    /// Entries that are in the live state but not yet submitted, in order.
+    speculative: Option<SpeculativeState>,
+    /// Entries that are in the speculative state but not yet submitted, in order.
     batch: Vec<Placed>,
     /// The last entry that was submitted.
     submitted: Mark,
     /// A repair was interrupted and must be retried.
     repair_interrupted: bool,
     /// The queues are not examined again before this.
-    follows_at: Instant,
+    next_left_shift_at: Instant,
     /// The last term in which the members were asked for their formats.
     format_checked_in: Option<u64>,
 }
 
-/// An entry that the live state has accepted.
+/// An entry that the speculative state has accepted.
 struct Placed {
     bytes: Vec<u8>,
-    /// The term and the revision in which the live state has it.
+    /// The term and the revision in which the speculative state has it.
     assumed: Option<(u64, u64)>,
     ticket: Ticket,
     write: Write,
@@ -71,11 +71,11 @@ impl Planner {
             clock,
             handle,
             in_flight: Arc::default(),
-            live: None,
+            speculative: None,
             batch: Vec::new(),
             submitted: Mark::default(),
             repair_interrupted: false,
-            follows_at: Instant::now(),
+            next_left_shift_at: Instant::now(),
             format_checked_in: None,
         }
     }
@@ -116,12 +116,12 @@ impl Planner {
             };
             let housekept = task.is_none();
             // A panic in one request must not leave the leader without a planner.
-            if AssertUnwindSafe(self.turn(task)).catch_unwind().await.is_err() {
+            if AssertUnwindSafe(self.run_once(task)).catch_unwind().await.is_err() {
                 metrics::counter!("millpool_planner_panics_total").increment(1);
                 tracing::error!(
                     "the planner panicked; its current request gets no response, and it restarts"
                 );
-                self.live = None;
+                self.speculative = None;
             }
             // However long housekeeping took, requests are served before it runs again.
             if housekept {
@@ -134,15 +134,15 @@ impl Planner {
         }
     }
 
-    async fn turn(&mut self, task: Option<Task>) {
+    async fn run_once(&mut self, task: Option<Task>) {
         match task {
             Some(task) => self.serve(task).await,
             None => self.housekeep().await,
         }
-        if self.live.as_ref().is_some_and(|live| live.needs_repair) {
+        if self.speculative.as_ref().is_some_and(|speculative| speculative.needs_repair) {
             self.repair().await;
         }
-        self.follow_floor().await;
+        self.left_shift_queues().await;
     }
 
     async fn serve(&mut self, task: Task) {
@@ -154,36 +154,39 @@ impl Planner {
             }
             Task::Write(write) => self.write(*write).await,
             Task::State(_, answer) => {
-                let state = self.live().await.map(|live| live.state.clone());
+                let state = self.speculative().await.map(|speculative| speculative.state.clone());
                 let _ = answer.send(state);
             }
             Task::Improve(improvement, answer) => self.improve(*improvement, answer).await,
         }
     }
 
-    /// The live state. It is rebuilt from the applied state in a new term, or after an unexpected outcome.
-    async fn live(&mut self) -> Result<&mut Live, Failure> {
+    /// The speculative state. It is rebuilt from the applied state in a new term, or after an
+    /// unexpected outcome.
+    async fn speculative(&mut self) -> Result<&mut SpeculativeState, Failure> {
         let leadership = self.consensus.leadership();
         if !leadership.is_ready {
-            self.live = None;
+            self.speculative = None;
             return Err(Failure::NotLeader { leader: leadership.leader });
         }
         // An entry that commits after its deadline is no longer tracked, but has changed the applied state.
         let is_quiet = self.batch.is_empty() && self.in_flight.is_empty();
-        let stale = self.live.as_ref().is_none_or(|live| {
-            live.term != leadership.term || is_quiet && live.state.revision() != self.consensus.revision()
+        let stale = self.speculative.as_ref().is_none_or(|speculative| {
+            speculative.term != leadership.term
+                || is_quiet && speculative.state.revision() != self.consensus.revision()
         });
         if stale || self.in_flight.differs.load(Ordering::Acquire) {
             return self.drained().await;
         }
-        self.live.as_mut().ok_or(Failure::Stopped)
+        self.speculative.as_mut().ok_or(Failure::Stopped)
     }
 
-    /// The live state with nothing in flight. It equals the applied state, revisions included.
-    async fn drained(&mut self) -> Result<&mut Live, Failure> {
+    /// The speculative state with nothing in flight. It equals the applied state, revisions
+    /// included.
+    async fn drained(&mut self) -> Result<&mut SpeculativeState, Failure> {
         let leadership = self.consensus.leadership();
         if !leadership.is_ready {
-            self.live = None;
+            self.speculative = None;
             return Err(Failure::NotLeader { leader: leadership.leader });
         }
         if !self.drain().await {
@@ -192,11 +195,11 @@ impl Planner {
         self.in_flight.differs.store(false, Ordering::Release);
         let view = self.consensus.state();
         let applied = view.state.0.seen_at(view.revision);
-        let live = match self.live.take() {
-            Some(live) => live.rebase(leadership.term, applied),
-            None => Live::new(leadership.term, applied),
+        let speculative = match self.speculative.take() {
+            Some(speculative) => speculative.rebase(leadership.term, applied),
+            None => SpeculativeState::new(leadership.term, applied),
         };
-        Ok(self.live.insert(live))
+        Ok(self.speculative.insert(speculative))
     }
 
     /// Waits until no entry is in flight.
@@ -208,8 +211,8 @@ impl Planner {
 
     async fn quote(&mut self, order: &Order) -> Result<Offers, Failure> {
         let now = self.clock.now_s();
-        let live = self.live().await?;
-        Ok(live.quote(order, now)?)
+        let speculative = self.speculative().await?;
+        Ok(speculative.quote(order, now)?)
     }
 
     async fn write(&mut self, write: Write) {
@@ -224,7 +227,7 @@ impl Planner {
                     self.move_hold_online(&write.entry(at, Command::Confirm { booking })).await
                 }
                 Command::Arrange { .. } => self.tick_if_due(State::next_expiry, at).await,
-                _ if command.way().is_some() => self.tick_if_due(State::next_expiry, at).await,
+                _ if command.option().is_some() => self.tick_if_due(State::next_expiry, at).await,
                 _ => Ok(()),
             },
         };
@@ -233,35 +236,36 @@ impl Planner {
         }
         let (mark, disconnected) = (self.in_flight.mark(), self.handle.disconnected.clone());
         let logged = write.unique.as_ref().map(|_| self.consensus.status().last_log_index);
-        let live = match self.live().await {
-            Ok(live) => live,
+        let speculative = match self.speculative().await {
+            Ok(speculative) => speculative,
             Err(failure) => return drop(write.answer.send(Err(failure))),
         };
-        let term = live.term;
+        let term = speculative.term;
 
         if let Some(line) = &write.unique
-            && live.state.answered(&write.caller, write.request.as_ref()).is_none()
+            && speculative.state.answered(&write.caller, write.request.as_ref()).is_none()
         {
-            // An entry that is past its deadline is not in the live state, but may still book this line.
-            if logged > Some(live.state.revision()) {
+            // An entry that is past its deadline is not in the speculative state, but may still
+            // book this line.
+            if logged > Some(speculative.state.revision()) {
                 return drop(write.answer.send(Err(Failure::Overloaded)));
             }
-            if let Err(refusal) = live.state.check_unique_reference(&write.caller.id, line) {
+            if let Err(refusal) = speculative.state.check_unique_reference(&write.caller.id, line) {
                 return self.refuse(refusal, write, mark, term);
             }
         }
 
         let entry = match &write.intent {
             Intent::Do(command) => {
-                live.execute(write.entry(at, Command::clone(command)), &disconnected.in_term(term))
+                speculative.execute(write.entry(at, Command::clone(command)), &disconnected.in_term(term))
             }
-            Intent::Book(wanted) => match live.state.answered(&write.caller, write.request.as_ref()) {
+            Intent::Book(wanted) => match speculative.state.answered(&write.caller, write.request.as_ref()) {
                 // A retry whose first attempt is still in flight submits the same placement. The log returns the first
                 // response, or books it now if the first attempt failed.
                 Some(Ok((first, _))) if !first.lots().is_empty() => {
-                    live.accept(write.entry(at, wanted.at_places_of(&first.lots()[0])))
+                    speculative.accept(write.entry(at, wanted.at_places_of(&first.lots()[0])))
                 }
-                _ => live.book(wanted, at, &write),
+                _ => speculative.book(wanted, at, &write),
             },
         };
         match entry {
@@ -279,14 +283,15 @@ impl Planner {
     async fn move_hold_online(&mut self, confirmation: &Entry) -> Result<(), Failure> {
         // One lot at a time.
         for _ in 0..millpool_alliance::arrange::ALL_LOTS_MAX {
-            if self.live().await?.confirmed_offline(confirmation).is_none() {
+            if self.speculative().await?.confirmed_offline(confirmation).is_none() {
                 break;
             }
             self.tick_if_due(State::next_expiry, confirmation.at).await?;
             // A plan entry names the revision that it was computed from.
             let disconnected = self.handle.disconnected.clone();
-            let live = self.drained().await?;
-            let Some(entry) = live.entry_before(confirmation, &disconnected.in_term(live.term)) else {
+            let speculative = self.drained().await?;
+            let Some(entry) = speculative.entry_before(confirmation, &disconnected.in_term(speculative.term))
+            else {
                 break;
             };
             if self.commit(entry).await.is_err() {
@@ -328,15 +333,17 @@ impl Planner {
         });
     }
 
-    /// Adds an entry that the live state has accepted to the batch.
+    /// Adds an entry that the speculative state has accepted to the batch.
     fn submit(&mut self, entry: &Entry, mut write: Write) {
-        // The live state already includes this entry, and so has the format to encode it in.
-        let format = self.live.as_ref().map_or_else(Format::default, |live| live.state.format());
+        // The speculative state already includes this entry, and so has the format to encode it in.
+        let format =
+            self.speculative.as_ref().map_or_else(Format::default, |speculative| speculative.state.format());
         let bytes = wire::command::encode_by(entry, write.actor.as_deref(), format);
         if planted(Bug::AnsweredBeforeCommit) {
             write = self.respond_before_commit(entry, write);
         }
-        let assumed = self.live.as_ref().map(|live| (live.term, live.state.revision()));
+        let assumed =
+            self.speculative.as_ref().map(|speculative| (speculative.term, speculative.state.revision()));
         let ticket = self.in_flight.begin();
         self.batch.push(Placed { bytes, assumed, ticket, write, since: Instant::now() });
     }
@@ -394,10 +401,12 @@ impl Planner {
         });
     }
 
-    /// Responds from the live state, for the injected [`Bug::AnsweredBeforeCommit`].
+    /// Responds from the speculative state, for the injected [`Bug::AnsweredBeforeCommit`].
     fn respond_before_commit(&self, entry: &Entry, mut write: Write) -> Write {
-        let known =
-            self.live.as_ref().and_then(|live| live.state.answered(&entry.caller, entry.request.as_ref()));
+        let known = self
+            .speculative
+            .as_ref()
+            .and_then(|speculative| speculative.state.answered(&entry.caller, entry.request.as_ref()));
         if let Some(Ok((reply, revision))) = known {
             let (nobody, _) = oneshot::channel();
             let outcome = Outcome { result: Ok(reply), revision, changes: Default::default() };
@@ -423,28 +432,32 @@ impl Planner {
         let at = self.clock.now_s();
         self.tick_if_due(State::next_expiry, at).await?;
         let disconnected = self.handle.disconnected.clone();
-        let live = self.drained().await?;
-        let undisturbed = live.state.plan_revision() == improvement.plan_revision;
+        let speculative = self.drained().await?;
+        let undisturbed = speculative.state.plan_revision() == improvement.plan_revision;
         let mut moves = improvement.moves;
-        reachable::check_untouched(view::View::of(&live.state), &disconnected.in_term(live.term), &moves)?;
+        reachable::check_untouched(
+            view::View::of(&speculative.state),
+            &disconnected.in_term(speculative.term),
+            &moves,
+        )?;
         if planted(Bug::PlanSpoilt) {
             moves.iter_mut().for_each(|m| m.start -= 3600);
         }
         if planted(Bug::PlanDelayed) {
             moves.iter_mut().for_each(|m| m.start += 86_400);
         }
-        let entry = live.plan_entry(PlanKind::Optimisation, moves, improvement.figures, at);
-        live.improve(&entry)?;
+        let entry = speculative.plan_entry(PlanKind::Optimisation, moves, improvement.figures, at);
+        speculative.improve(&entry)?;
         Ok((self.propose(entry).await, undisturbed))
     }
 
     /// Applies and submits an entry of the planner's own.
     async fn commit(&mut self, entry: Entry) -> Result<Pending, Failure> {
-        self.live().await?.apply(&entry)?;
+        self.speculative().await?.apply(&entry)?;
         Ok(self.propose(entry).await)
     }
 
-    /// Submits an entry of the planner's own that the live state has.
+    /// Submits an entry of the planner's own that the speculative state has.
     async fn propose(&mut self, entry: Entry) -> Pending {
         let (answer, answered) = oneshot::channel();
         let intent = Intent::Do(Box::new(entry.command.clone()));
@@ -470,9 +483,9 @@ impl Planner {
         self.set_ledger_key().await;
         let at = self.clock.now_s();
         let interrupted = self.repair_interrupted;
-        let Ok(live) = self.live().await else { return };
-        live.note_lapsed_starts(at);
-        let waiting = interrupted || live.wants_repair_again(at);
+        let Ok(speculative) = self.speculative().await else { return };
+        speculative.note_lapsed_starts(at);
+        let waiting = interrupted || speculative.wants_repair_again(at);
         if let Err(failure) = self.tick_if_due(State::next_due, at).await {
             tracing::warn!(%failure, "expiring holds or purging closed bookings failed");
         }
@@ -484,7 +497,7 @@ impl Planner {
     /// Commits a tick if something is due. A hold that expired within a booking's or a plan's entry would change the schedules
     /// that the entry was computed from.
     async fn tick_if_due(&mut self, next: fn(&State) -> Option<i64>, at: i64) -> Result<(), Failure> {
-        if next(&self.live().await?.state).is_some_and(|due| due <= at) {
+        if next(&self.speculative().await?.state).is_some_and(|due| due <= at) {
             let entry = Entry { at, caller: operator(), request: None, command: Command::Tick };
             self.commit(entry).await?;
         }

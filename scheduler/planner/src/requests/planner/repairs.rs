@@ -6,9 +6,9 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// Reports that follow each other within this time share one examination of the queues.
-const FOLLOW_APART: Duration = Duration::from_millis(20);
+const LEFT_SHIFT_APART: Duration = Duration::from_millis(20);
 /// The pause after an examination is also at least this many times its length, so that requests keep most of the planner's time.
-const FOLLOW_PAUSE_FACTOR: u32 = 5;
+const LEFT_SHIFT_PAUSE_FACTOR: u32 = 5;
 
 impl Planner {
     /// Reschedules displaced work. An interrupted repair is retried at the next housekeeping.
@@ -17,8 +17,8 @@ impl Planner {
         self.repair_interrupted = done.is_err();
         if let Err(failure) = done {
             tracing::warn!(%failure, "the repair was interrupted and will be retried");
-            if let Some(live) = &mut self.live {
-                live.needs_repair = false;
+            if let Some(speculative) = &mut self.speculative {
+                speculative.needs_repair = false;
             }
         }
     }
@@ -27,8 +27,8 @@ impl Planner {
     async fn repair_all(&mut self) -> Result<(), Failure> {
         let at = self.clock.now_s();
         self.expire_due(at).await?;
-        let live = self.drained().await?;
-        let backlog = live.begin_repair(at);
+        let speculative = self.drained().await?;
+        let backlog = speculative.begin_repair(at);
         if !backlog.is_empty() {
             tracing::info!(bookings = backlog.len(), "rescheduling displaced work");
         }
@@ -36,8 +36,9 @@ impl Planner {
         for id in backlog {
             // A plan entry names the revision that it was computed from, so each waits for the one before.
             let disconnected = self.handle.disconnected.clone();
-            let live = self.drained().await?;
-            let Some(entry) = live.repair_entry(&id, at, &disconnected.in_term(live.term)) else {
+            let speculative = self.drained().await?;
+            let Some(entry) = speculative.repair_entry(&id, at, &disconnected.in_term(speculative.term))
+            else {
                 waiting += 1;
                 continue;
             };
@@ -64,20 +65,21 @@ impl Planner {
         Ok(())
     }
 
-    /// Lets the queues follow what the floor has reported, unless that was just done.
-    pub(super) async fn follow_floor(&mut self) {
-        let is_due = self.live.as_ref().is_some_and(|live| live.has_changed_queues());
-        if !is_due || Instant::now() < self.follows_at {
+    /// Shifts work into the time that reports have freed, unless that was just done.
+    pub(super) async fn left_shift_queues(&mut self) {
+        let is_due = self.speculative.as_ref().is_some_and(|speculative| speculative.has_changed_queues());
+        if !is_due || Instant::now() < self.next_left_shift_at {
             return;
         }
 
         let at = self.clock.now_s();
         let disconnected = self.handle.disconnected.clone();
-        let Ok(live) = self.live().await else { return };
+        let Ok(speculative) = self.speculative().await else { return };
 
         let began = Instant::now();
-        let entry = live.follow_floor(at, &disconnected.in_term(live.term));
-        self.follows_at = Instant::now() + FOLLOW_APART.max(FOLLOW_PAUSE_FACTOR * began.elapsed());
+        let entry = speculative.left_shift_queues(at, &disconnected.in_term(speculative.term));
+        self.next_left_shift_at =
+            Instant::now() + LEFT_SHIFT_APART.max(LEFT_SHIFT_PAUSE_FACTOR * began.elapsed());
         if let Some(entry) = entry {
             drop(self.propose(entry).await);
         }

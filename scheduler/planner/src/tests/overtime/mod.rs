@@ -10,7 +10,7 @@ use crate::optimise::{Optimiser, Problem};
 use crate::pool::Pool;
 use crate::quote;
 use crate::repair::best as repair;
-use crate::search::{self, Means, Need, Way};
+use crate::search::{self, AllowedMoves, PlacementOption, PlacementRequest};
 use crate::view::View;
 use millpool_alliance::fulfilment::{PolicyChange, PolicyExtension, Rules};
 use millpool_alliance::ledger::Account;
@@ -75,23 +75,26 @@ pub(super) fn pool(alliance: &Alliance) -> Pool {
     Pool::build(&alliance.state, alliance.now)
 }
 
-/// The best way as one lot with nothing moved, if it has overtime.
-fn purchase(alliance: &Alliance, order: &Order, terms: &Terms) -> Option<Way> {
-    let found =
-        search::plan(View::of(&alliance.state), &pool(alliance), &Need::new(order, terms, Means::QUICK));
-    Some(found.ok()?.best()).filter(|way| !way.claims.is_empty())
+/// The best option as one lot with nothing moved, if it has overtime.
+fn purchase(alliance: &Alliance, order: &Order, terms: &Terms) -> Option<PlacementOption> {
+    let found = search::plan(
+        View::of(&alliance.state),
+        &pool(alliance),
+        &PlacementRequest::new(order, terms, AllowedMoves::QUICK),
+    );
+    Some(found.ok()?.best()).filter(|option| !option.claims.is_empty())
 }
 
 /// The options of a quote that have overtime.
-fn options(alliance: &Alliance, order: &Order) -> Vec<Way> {
+fn options(alliance: &Alliance, order: &Order) -> Vec<PlacementOption> {
     let offers = crate::orders::fast_offers(View::of(&alliance.state), &pool(alliance), order, alliance.now);
-    offers.unwrap().ways.into_iter().filter(|way| !way.claims.is_empty()).collect()
+    offers.unwrap().options.into_iter().filter(|option| !option.claims.is_empty()).collect()
 }
 
 /// Books what the planner finds, with overtime if that is better.
 fn buy(alliance: &mut Alliance, order: Order, terms: Terms) -> Option<BookingId> {
     let (option, claims) = match purchase(alliance, &order, &terms) {
-        Some(found) => (found.option, found.claims),
+        Some(found) => (found.candidate, found.claims),
         None => (quote::best(&alliance.state, &pool(alliance), &order, &terms).ok()?, Vec::new()),
     };
     let seats: Vec<_> = option.seats.iter().map(|(machine, start)| (machine.as_str(), *start)).collect();

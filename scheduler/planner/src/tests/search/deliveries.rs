@@ -28,7 +28,7 @@ fn a_list_keeps_its_shared_delivery_in_any_sequence_and_at_other_times() {
     for (is_reversed, is_displaced) in [(false, false), (true, false), (false, true), (true, true)] {
         let mut alliance = delivering();
         let mut plan = preview(&alliance, &[18, 18, 18, 25].map(|day| line(2, time(day, 17))));
-        let saved_fen: i64 = plan.planned.iter().map(|it| it.way.delivery_saving_fen).sum();
+        let saved_fen: i64 = plan.planned.iter().map(|it| it.option.delivery_saving_fen).sum();
         assert_eq!(saved_fen, 10_000);
 
         if is_reversed {
@@ -45,7 +45,7 @@ fn a_list_keeps_its_shared_delivery_in_any_sequence_and_at_other_times() {
 fn a_row_is_not_booked_above_its_preview_if_the_payer_is_left_out() {
     let mut alliance = delivering();
     let mut plan = preview(&alliance, &[18, 18].map(|day| line(2, time(day, 17))));
-    plan.planned.retain(|it| it.way.delivery_saving_fen > 0);
+    plan.planned.retain(|it| it.option.delivery_saving_fen > 0);
 
     assert_eq!(plan.planned.len(), 1);
     assert!(commit(&mut alliance, &plan).is_empty());
@@ -54,7 +54,7 @@ fn a_row_is_not_booked_above_its_preview_if_the_payer_is_left_out() {
 #[test]
 fn a_deadline_leaves_time_for_the_trip() {
     let mut alliance = delivering();
-    let refusal = best_with(&alliance, &strict(line(7, time(0, 17))), Means::PLAIN).unwrap_err();
+    let refusal = best_with(&alliance, &strict(line(7, time(0, 17))), AllowedMoves::PLAIN).unwrap_err();
     assert_eq!(refusal.reason, Reason::LaterThanTerms);
 
     let overdue = line(7, time(0, 17));
@@ -80,7 +80,7 @@ fn accepting_a_job_with_material_frees_its_review_time_and_its_overtime() {
 
     let accept = Act::new(id, Action::AcceptJob, alliance.state.traveller(id).unwrap().jobs[0].id);
     alliance.ok(operator(), Command::Fulfil(Fulfil::Act(accept, Default::default()).into()));
-    let command = crate::repair::follow(&alliance.state, &[machine_id("m")].into()).unwrap();
+    let command = crate::repair::left_shift(&alliance.state, &[machine_id("m")].into()).unwrap();
     alliance.ok(operator(), command);
 
     assert_eq!(alliance.place(&id, 0).unwrap().1, time(1, 8));
@@ -140,8 +140,12 @@ fn a_row_without_a_choice_gets_the_date_and_price_of_its_cheapest_option() {
         }
         let order = pieces(12, time(18, 17));
         let state = View::of(&alliance.state);
-        let offers = orders::offers(state, &buyer("bo"), &order, Means::QUICK).unwrap();
-        let card = offers.ways.iter().find(|way| way.option.best_for.contains(&Objective::Cheapest)).unwrap();
+        let offers = orders::offers(state, &buyer("bo"), &order, AllowedMoves::QUICK).unwrap();
+        let card = offers
+            .options
+            .iter()
+            .find(|option| option.candidate.best_for.contains(&Objective::Cheapest))
+            .unwrap();
 
         assert_eq!(card.promised_by == order.due, has_faster_option);
         assert_eq!(
@@ -162,7 +166,7 @@ fn sub_lots_on_one_delivery_are_booked_as_previewed_and_as_quoted() {
 
     let mut alliance = two_mills();
     let plan = preview_as_quoted(&alliance, std::slice::from_ref(&order));
-    assert_eq!(plan.planned[0].way.delivery_saving_fen, 2000);
+    assert_eq!(plan.planned[0].option.delivery_saving_fen, 2000);
     assert_eq!(commit(&mut alliance, &plan), promises(&plan));
 
     let alliance = two_mills();

@@ -1,4 +1,4 @@
-//! The search with all its means, through its callers, under the recommended preset.
+//! The search with all its strategies, through its callers, under the recommended preset.
 
 mod changes;
 mod combinations;
@@ -7,7 +7,7 @@ mod properties;
 
 use super::overtime::{configure, evenings, pool, repair_all, time};
 use crate::orders::{self, BookingRequest};
-use crate::search::{Means, Way};
+use crate::search::{AllowedMoves, PlacementOption};
 use crate::view::View;
 use millpool_alliance::documents::{Document, Extension};
 use millpool_alliance::fulfilment::{Handover, OrderOptions, PolicyExtension, Rules};
@@ -27,8 +27,8 @@ struct Deal {
 }
 
 impl Deal {
-    fn of(way: &Way) -> Deal {
-        Deal { by: way.promised_by, fen: way.price_fen() }
+    fn of(option: &PlacementOption) -> Deal {
+        Deal { by: option.promised_by, fen: option.price_fen() }
     }
 }
 
@@ -99,20 +99,20 @@ fn wanted(order: &Order, objective: Objective) -> BookingRequest {
     BookingRequest::new(&buyer("bo"), Arc::new(order.clone()), terms(objective))
 }
 
-fn best_with(alliance: &Alliance, order: &Order, means: Means) -> Result<Way, Refusal> {
+fn best_with(alliance: &Alliance, order: &Order, allowed: AllowedMoves) -> Result<PlacementOption, Refusal> {
     let wanted = wanted(order, Objective::Cheapest);
     let planned = orders::plan_booking(
         View::of(&alliance.state),
         &pool(alliance),
         &buyer("bo"),
         &wanted,
-        wanted.need(means),
+        wanted.placement_request(allowed),
     );
-    Ok(planned.ways?.remove(0))
+    Ok(planned.options?.remove(0))
 }
 
-fn best(alliance: &Alliance, order: &Order) -> Way {
-    best_with(alliance, order, Means::of(order)).unwrap()
+fn best(alliance: &Alliance, order: &Order) -> PlacementOption {
+    best_with(alliance, order, AllowedMoves::of(order)).unwrap()
 }
 
 fn place(alliance: &mut Alliance, order: &Order, objective: Objective) -> BookingId {

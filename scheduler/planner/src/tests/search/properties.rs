@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::list::{self, Item};
-use crate::search::{Need, Proposed};
+use crate::search::{PlacementRequest, Proposed};
 use millpool_alliance::command::Request;
 use millpool_alliance::encoding::checksum;
 use millpool_alliance::own::{OwnChange, OwnOrder, OwnStep};
@@ -86,19 +86,19 @@ fn for_all(property: impl Fn(&Alliance, &Order, &str)) {
     }
 }
 
-fn quote(alliance: &Alliance, order: &Order) -> Vec<Way> {
-    orders::offers(View::of(&alliance.state), &buyer("bo"), order, Means::of(order)).unwrap().ways
+fn quote(alliance: &Alliance, order: &Order) -> Vec<PlacementOption> {
+    orders::offers(View::of(&alliance.state), &buyer("bo"), order, AllowedMoves::of(order)).unwrap().options
 }
 
 #[test]
 fn the_pools_need_every_means() {
     let used = std::cell::RefCell::new(std::collections::BTreeSet::new());
     for_all(|alliance, order, _| {
-        let way = best(alliance, order);
+        let option = best(alliance, order);
         used.borrow_mut().insert([
-            way.layout.lots.len() > 1,
-            !way.layout.moves.is_empty(),
-            !way.claims.is_empty(),
+            option.layout.lots.len() > 1,
+            !option.layout.moves.is_empty(),
+            !option.claims.is_empty(),
         ]);
     });
 
@@ -113,7 +113,8 @@ fn one_order_gets_the_same_date_and_price_by_every_way_in() {
         let id = place(&mut booked, order, Objective::Cheapest);
         let expected = deal(&booked, id);
 
-        let flexible = |way: &Way| Deal { by: way.promised_by.max(order.due), ..Deal::of(way) };
+        let flexible =
+            |option: &PlacementOption| Deal { by: option.promised_by.max(order.due), ..Deal::of(option) };
         let quoted: Vec<Deal> = quote(alliance, order).iter().map(flexible).collect();
         assert!(quoted.contains(&expected), "{case}: {quoted:?} lack {expected:?}");
         assert!(
@@ -124,7 +125,7 @@ fn one_order_gets_the_same_date_and_price_by_every_way_in() {
         let request = Request { id: "row".into(), method: String::new(), fingerprint: 0 };
         let item = Item::new(0, request, Arc::new(order.clone()), Terms::default(), Vec::new());
         assert_eq!(
-            Deal::of(&list::tests::previewed(alliance, vec![item]).planned[0].way),
+            Deal::of(&list::tests::previewed(alliance, vec![item]).planned[0].option),
             expected,
             "{case}: list"
         );
@@ -139,22 +140,30 @@ fn one_order_gets_the_same_date_and_price_by_every_way_in() {
 #[test]
 fn every_option_of_a_quote_can_be_booked() {
     for_all(|alliance, order, case| {
-        for way in quote(alliance, order) {
+        for option in quote(alliance, order) {
             let terms = Terms {
-                promised_by: Some(way.promised_by),
-                price_max_fen: Some(way.price_fen()),
+                promised_by: Some(option.promised_by),
+                price_max_fen: Some(option.price_fen()),
                 ..Terms::default()
             };
             let wanted = BookingRequest { terms, ..wanted(order, Objective::Cheapest) };
-            let proposed = Proposed { lots: way.layout.lots.clone(), claims: way.claims.clone() };
-            let need = Need { proposed: Some(&proposed), ..wanted.need(Means::of(order)) };
+            let proposed = Proposed { lots: option.layout.lots.clone(), claims: option.claims.clone() };
+            let request = PlacementRequest {
+                proposed: Some(&proposed),
+                ..wanted.placement_request(AllowedMoves::of(order))
+            };
 
-            let planned =
-                orders::plan_booking(View::of(&alliance.state), &pool(alliance), &buyer("bo"), &wanted, need);
-            let found = planned.ways.unwrap_or_else(|refusal| panic!("{case}: {refusal}")).remove(0);
+            let planned = orders::plan_booking(
+                View::of(&alliance.state),
+                &pool(alliance),
+                &buyer("bo"),
+                &wanted,
+                request,
+            );
+            let found = planned.options.unwrap_or_else(|refusal| panic!("{case}: {refusal}")).remove(0);
             assert_eq!(
-                found.forecast.confidence_bp(way.promised_by),
-                way.forecast.confidence_bp(way.promised_by),
+                found.forecast.confidence_bp(option.promised_by),
+                option.forecast.confidence_bp(option.promised_by),
                 "{case}"
             );
             copy(alliance).ok(buyer("bo"), wanted.command(found.layout, found.claims));
@@ -201,7 +210,9 @@ fn allowing_sub_lots_or_overtime_never_makes_the_best_option_worse() {
     for_all(|alliance, order, case| {
         let deal = |machines_max, overtime| {
             let order = Order { machines_max, ..order.clone() };
-            Deal::of(&best_with(alliance, &order, Means { overtime, ..Means::of(&order) }).unwrap())
+            Deal::of(
+                &best_with(alliance, &order, AllowedMoves { overtime, ..AllowedMoves::of(&order) }).unwrap(),
+            )
         };
         let [neither, split, overtime, both] =
             [deal(1, false), deal(32, false), deal(1, true), deal(32, true)];

@@ -71,7 +71,7 @@ async fn a_renewal_follows_the_lifetime_until_the_authority_advises_another_time
         assert_eq!(issued.expires_at - issued.renew_at, days_left * 86_400);
 
         let window = authority.renewal_window(&issued.identifier().unwrap()).await.unwrap();
-        issued.follow_advice(window, 7);
+        issued.apply_renewal_advice(window, 7);
         assert_eq!(issued.renew_at, WINDOW_START + 7);
     }
 }

@@ -76,7 +76,7 @@ impl Reader {
     }
 
     /// Streams events and heartbeats until the client has gone.
-    async fn follow(mut self, writer: &Writer<v1::WatchEventsResponse>) -> Result<(), Status> {
+    async fn stream_events(mut self, writer: &Writer<v1::WatchEventsResponse>) -> Result<(), Status> {
         let mut news = self.core.feed_readers.subscribe(&self.account);
         let mut heartbeat_at = Instant::now();
         let mut must_send = true;
@@ -128,7 +128,7 @@ pub(super) async fn watch(
     let reader = Reader::open(core, &caller, &request.cursor).await?;
 
     tokio::spawn(async move {
-        if let Err(status) = reader.follow(&writer).await {
+        if let Err(status) = reader.stream_events(&writer).await {
             writer.end(status);
         }
     });

@@ -99,7 +99,7 @@ fn show(core: &Core, list: &List, orders: &[v1::ListedOrder], plan: ListPlan) {
         let (item, mut notes) = (planned.item, planned.notes);
         notes.extend(Automatic::of(orders[item.row].order.as_ref()).notes(&item.order));
         let row = &mut content.rows[item.row];
-        row.option = Some(quote::option(&state, now, &item.order, &planned.way));
+        row.option = Some(quote::option(&state, now, &item.order, &planned.placement));
         row.notes = order::shown(notes);
         content.items.push(item);
     }

@@ -190,7 +190,7 @@ impl Wanted {
     /// The answer for the caller, and the packages to keep with the draft.
     pub(super) fn offers(&self, state: &State, found: CatchUp) -> (v1::OwnCatchUp, Vec<Arc<Offer>>) {
         let request = |quote: &Quote| v1::BuyOwnOrderRequest {
-            option: Some(quote::option(state, state.now(), &quote.buyable.order, &quote.way)),
+            option: Some(quote::option(state, state.now(), &quote.buyable.order, &quote.option)),
             ..self.requests[&quote.buyable.number].clone()
         };
         let offer = |package: Package| {
@@ -294,8 +294,8 @@ fn shown_purchase(quote: &Quote, request: &v1::BuyOwnOrderRequest) -> v1::OwnPac
         reference: purchase.reference,
         from_step: purchase.from_step,
         order: request.order.clone(),
-        price_fen: quote.way.price_fen(),
-        promised_by_s: quote.way.promised_by,
+        price_fen: quote.option.price_fen(),
+        promised_by_s: quote.option.promised_by,
     }
 }
 

@@ -115,7 +115,7 @@ impl Opened {
         };
 
         if let Some(purchase) = &self.purchase {
-            self.follow_row(purchase, line, &mut wanted);
+            self.apply_purchase_row(purchase, line, &mut wanted);
         }
         wanted.due_postponed = self.set_dates(&mut wanted.order, choice.due_s);
         Ok(wanted)
@@ -140,7 +140,7 @@ impl Opened {
     }
 
     /// A purchase's line is booked under its row's key, with the row's present names, dates, address and limits.
-    fn follow_row(&self, purchase: &Purchase, line: &v1::PricedLine, wanted: &mut Wanted) {
+    fn apply_purchase_row(&self, purchase: &Purchase, line: &v1::PricedLine, wanted: &mut Wanted) {
         wanted.key = line_key::new(&purchase.content.id, line.row_id);
         wanted.objective = line.objective;
 

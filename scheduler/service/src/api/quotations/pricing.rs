@@ -56,7 +56,7 @@ impl Cell {
     }
 
     fn show(&mut self, core: &Core, state: &State, buyer: &Caller, planned: Planned) {
-        let Planned { item, option, way, mut notes, .. } = planned;
+        let Planned { item, option, placement, mut notes, .. } = planned;
         for station in option.seats.iter().filter_map(|(machine, _)| state.stations().get(machine)) {
             let id = &station.machine.plant;
             let plant = v1::QuotedPlant { id: id.to_string(), name: state.plant_name(id) };
@@ -70,16 +70,17 @@ impl Cell {
                 state,
                 buyer,
                 &item.order,
-                std::slice::from_ref(&way),
+                std::slice::from_ref(&placement),
             ));
             notes.extend(crate::planner::learned_notes(state, &buyer.id, &item.order));
         }
         self.price.notes = order::shown(notes);
-        self.option = Some(quote::option(state, core.clock.now_s(), &item.order, &way));
+        self.option = Some(quote::option(state, core.clock.now_s(), &item.order, &placement));
         if let Some(option) = &self.option {
             let total_fen = option.price.map_or(0, |price| price.total_fen);
             let setup_fen = option.price.map_or(0, |price| price.setup_fen);
-            self.price.first_article_fen = approval_fen(state, &item.order, &way.layout.lots).min(setup_fen);
+            self.price.first_article_fen =
+                approval_fen(state, &item.order, &placement.layout.lots).min(setup_fen);
             self.price.price = option.price;
             self.price.unit_price_fen = rounded_share(total_fen, 1, self.price.quantity.into());
             self.price.promised_by_s = option.promised_by_s;

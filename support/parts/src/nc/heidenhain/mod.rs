@@ -225,7 +225,7 @@ impl Heidenhain {
         // An arc's plane holds for its block only, and leaves the tool's axis as it is.
         let working_plane = run.control.plane;
         run.control.plane = plane.unwrap_or(working_plane);
-        let moved = self.follow(run, function, &words);
+        let moved = self.run_path_function(run, function, &words);
         run.control.plane = working_plane;
 
         if (moved? && self.is_cycle_modal) || words.has_m(99) || words.has_m(89) {
@@ -235,7 +235,7 @@ impl Heidenhain {
     }
 
     /// Runs a path function, and the transition that waited for it. Returns whether it names an axis.
-    fn follow(&mut self, run: &mut Interpreter, function: &[u8], words: &Words) -> Result<bool> {
+    fn run_path_function(&mut self, run: &mut Interpreter, function: &[u8], words: &Words) -> Result<bool> {
         let block = path::block(function, words, self.pole, &mut run.control)?;
         let moves = block.has_axis();
         let Some(transition) = self.pending.take_if(|_| moves || function == b"C") else {

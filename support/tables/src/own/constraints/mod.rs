@@ -5,7 +5,7 @@ mod setups;
 mod source;
 
 use super::lines::Line;
-use super::steps::Way;
+use super::steps::Alternative;
 use crate::columns::Field as F;
 use crate::values;
 use crate::words::{is_one_of, yes_or_no};
@@ -33,13 +33,13 @@ impl Reader {
     /// Completes the steps of a route that run on machines. Each comes with the rows that it was read from.
     pub fn read<'a: 'b, 'b>(
         &mut self,
-        route: impl Iterator<Item = (&'b mut OwnStep, &'b [Way<'a>])>,
+        route: impl Iterator<Item = (&'b mut OwnStep, &'b [Alternative<'a>])>,
         line: &Line<'a>,
     ) {
         let mut earlier = Vec::new();
 
-        for (step, ways) in route.filter(|(step, _)| !step.choices.is_empty()) {
-            let rows = StepRows { line, ways, earlier: &earlier };
+        for (step, alternatives) in route.filter(|(step, _)| !step.choices.is_empty()) {
+            let rows = StepRows { line, alternatives, earlier: &earlier };
 
             step.shares_setup = self.setups.is_shared(step, &rows);
             step.setup_family = self.setups.family(&rows);
@@ -47,7 +47,7 @@ impl Reader {
             step.whole_cycles = whole_cycles(&rows);
             step.needs = self.resources.needs(&rows);
 
-            earlier.push(&ways[0]);
+            earlier.push(&alternatives[0]);
         }
     }
 

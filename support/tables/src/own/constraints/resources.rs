@@ -44,7 +44,7 @@ impl Resources {
                 count = needs.len(),
                 most = NEEDS_MAX
             );
-            let row = rows.ways[0].record;
+            let row = rows.alternatives[0].record;
             row.findings.problem(row.source.at(&[F::Fixture, F::Die, F::Setter], message));
         }
         needs
@@ -97,9 +97,10 @@ fn rows_naming<'a>(field: Field, rows: &StepRows<'a, '_>) -> Vec<&'a Record<'a>>
     };
     let mut naming = Vec::from_iter(rows.step_row_with(field).or_else(of_order));
 
-    let of_machines: BTreeSet<_> = rows.ways.iter().filter_map(|way| way.record.folded(field)).collect();
+    let of_machines: BTreeSet<_> =
+        rows.alternatives.iter().filter_map(|alternative| alternative.record.folded(field)).collect();
     if of_machines.len() > 1 {
-        rows.ways[0].record.note(msg!(
+        rows.alternatives[0].record.note(msg!(
             "table-resources-differ",
             "the machines of a step name different resources; those of its first row apply on all"
         ));
@@ -107,7 +108,7 @@ fn rows_naming<'a>(field: Field, rows: &StepRows<'a, '_>) -> Vec<&'a Record<'a>>
 
     // An export may repeat a step for each of its tools. Setters in repeated rows took turns.
     if field != F::Setter {
-        naming.extend(&rows.ways[0].repeats);
+        naming.extend(&rows.alternatives[0].repeats);
     }
     naming
 }

@@ -7,7 +7,7 @@ use crate::decision::{Basis, Options};
 use crate::findings::Suggestion;
 use crate::mapping::{SHARED_SETUPS_RULE, Topic};
 use crate::own::lines::Line;
-use crate::own::steps::Way;
+use crate::own::steps::Alternative;
 use millpool_messages::msg;
 use millpool_proto::v1::{OwnOrderView, OwnStep};
 
@@ -52,8 +52,8 @@ impl Setups {
             return family;
         }
 
-        let step = kind_of_step(&rows.ways[0]);
-        match rows.earlier.iter().filter(|way| kind_of_step(way) == step).count() {
+        let step = kind_of_step(&rows.alternatives[0]);
+        match rows.earlier.iter().filter(|alternative| kind_of_step(alternative) == step).count() {
             0 => format!("{family} / {step}"),
             repeats => format!("{family} / {step} #{}", repeats + 1),
         }
@@ -61,8 +61,8 @@ impl Setups {
 }
 
 /// A step's name without its number, which differs among the parts of a family.
-fn kind_of_step(way: &Way) -> String {
-    clipped(if way.name.is_empty() { way.place() } else { way.name }, STEP_CHARS_MAX)
+fn kind_of_step(alternative: &Alternative) -> String {
+    clipped(if alternative.name.is_empty() { alternative.place() } else { alternative.name }, STEP_CHARS_MAX)
 }
 
 fn has_setup(step: &OwnStep) -> bool {

@@ -5,7 +5,7 @@ use crate::columns::{Field, Field as F};
 use crate::orders::grouping::STEP;
 use crate::own::fleet::is_unassigned;
 use crate::own::lines::Line;
-use crate::own::steps::Way;
+use crate::own::steps::Alternative;
 use crate::sheet::Cell;
 use crate::words::is_one_of;
 
@@ -13,9 +13,9 @@ use crate::words::is_one_of;
 pub(super) struct StepRows<'a, 'b> {
     pub line: &'b Line<'a>,
     /// Never empty.
-    pub ways: &'b [Way<'a>],
+    pub alternatives: &'b [Alternative<'a>],
     /// The steps on machines before it.
-    pub earlier: &'b [&'b Way<'a>],
+    pub earlier: &'b [&'b Alternative<'a>],
 }
 
 impl<'a> StepRows<'a, '_> {
@@ -25,7 +25,7 @@ impl<'a> StepRows<'a, '_> {
     }
 
     pub fn step_row_with(&self, field: Field) -> Option<&'a Record<'a>> {
-        self.ways.iter().find_map(|way| way.row_with(&[field]))
+        self.alternatives.iter().find_map(|alternative| alternative.row_with(&[field]))
     }
 
     /// The order's row, if it states a field once for the whole route.

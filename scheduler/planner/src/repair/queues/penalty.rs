@@ -22,7 +22,7 @@ const RESERVE_PER_WORK: i64 = 4;
 const OWN_RESERVE_PERCENT: i64 = 150;
 
 /// What depends on the end of an order's last step.
-pub(super) struct Stake {
+pub(super) struct DueDatePenalty {
     due: i64,
     weight_fen: i64,
     /// In working time.
@@ -32,13 +32,13 @@ pub(super) struct Stake {
     tardiness_fen: i64,
 }
 
-impl Stake {
-    pub(super) fn of_lot(state: View<'_>, lot: &Booking) -> Stake {
+impl DueDatePenalty {
+    pub(super) fn of_lot(state: View<'_>, lot: &Booking) -> DueDatePenalty {
         let work_s =
             |it: &Operation| it.setup_s + it.run_s_per_lot + it.piece_ms() * lot.order.quantity / 1000;
         let open = lot.order.route.iter().zip(&lot.steps).filter(|(_, step)| !step.is_finished());
 
-        Stake {
+        DueDatePenalty {
             due: state.ready_by(&lot.order, Some(lot.id), lot.promise.by) - lot.order.final_wait_s(),
             weight_fen: PROMISE_FEN,
             reserve_s: reserve_s(open.map(|(operation, _)| work_s(operation))),
@@ -47,9 +47,13 @@ impl Stake {
         }
     }
 
-    pub(super) fn of_own_order(due: i64, priority: Priority, work_s: impl Iterator<Item = i64>) -> Stake {
+    pub(super) fn of_own_order(
+        due: i64,
+        priority: Priority,
+        work_s: impl Iterator<Item = i64>,
+    ) -> DueDatePenalty {
         let weight_fen = OWN_ORDER_FEN * priority.weight() / Priority::Normal.weight();
-        Stake {
+        DueDatePenalty {
             due,
             weight_fen: weight_fen.min(PROMISE_FEN),
             reserve_s: OWN_RESERVE_PERCENT * reserve_s(work_s) / 100,

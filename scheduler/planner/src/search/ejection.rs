@@ -1,13 +1,14 @@
-//! Making room. The lots are placed as if all movable work were gone, and then only the work in their way moves. Work that
-//! finds no other place stays, and the lots are placed again around it.
+//! Ejection of other work. The lots are placed as if all movable work were gone, and then only the
+//! work in their way moves. Work that finds no other place stays, and the lots are placed again
+//! around it.
 //!
 //! In a tight plan that could take a round for every booking. So after a few rounds, only work with more slack counts as movable.
 
 use super::chain::{Chain, Movable, Stuck};
 use super::memo::Memo;
-use super::need::Context;
-use super::sketch::{Attempt, Sketch};
-use super::way::Way;
+use super::option::PlacementOption;
+use super::request::Context;
+use super::trial_pool::{Attempt, TrialPool};
 use crate::pool::Pool;
 use millpool_alliance::line::{Occupation, Station};
 use std::collections::BTreeSet;
@@ -20,7 +21,7 @@ const FAILURES_MAX: usize = 5;
 /// Most operations that are placed in the failed rounds of one level.
 const WASTED_MAX: usize = 100;
 
-pub(super) struct RoomMaker<'a> {
+pub(super) struct Ejector<'a> {
     context: Context<'a>,
     /// The pool in which other work moves.
     pool: Pool,
@@ -31,19 +32,19 @@ pub(super) struct RoomMaker<'a> {
     wasted: usize,
 }
 
-impl<'a> RoomMaker<'a> {
-    /// Clears the sketch of movable work; None if there is none.
-    pub(super) fn new(context: Context<'a>, memo: &'a Memo, sketch: &mut Sketch<'_>) -> Option<Self> {
+impl<'a> Ejector<'a> {
+    /// Clears the trial pool of movable work; None if there is none.
+    pub(super) fn new(context: Context<'a>, memo: &'a Memo, trial: &mut TrialPool<'_>) -> Option<Self> {
         let movable = Movable::new(context, memo);
         let has_work = |m: &usize| movable.on(context.pool, *m).next().is_some();
-        if !sketch.machines.iter().any(has_work) {
+        if !trial.machines.iter().any(has_work) {
             return None;
         }
 
-        let maker =
-            RoomMaker { context, pool: context.pool.clone(), movable, level: 0, failures: 0, wasted: 0 };
-        maker.clear(sketch, |_| true);
-        Some(maker)
+        let ejector =
+            Ejector { context, pool: context.pool.clone(), movable, level: 0, failures: 0, wasted: 0 };
+        ejector.clear(trial, |_| true);
+        Some(ejector)
     }
 
     /// Whether some work was left in place only to save time.
@@ -51,24 +52,24 @@ impl<'a> RoomMaker<'a> {
         self.level > 0
     }
 
-    /// The way of an attempt, with the moves that it needs.
-    pub(super) fn place(&mut self, sketch: &mut Sketch<'_>, attempt: &Attempt) -> Option<Way> {
+    /// The option for an attempt, with the moves that it needs.
+    pub(super) fn place(&mut self, trial: &mut TrialPool<'_>, attempt: &Attempt) -> Option<PlacementOption> {
         while self.level < SLACKS_H.len() {
-            let outline = sketch.place(attempt)?;
+            let outline = trial.place(attempt)?;
             self.pool.hold_own_work(attempt.cut);
 
             let chain = Chain::new(self.context, &mut self.pool, &self.movable);
-            match chain.run(sketch, attempt, &outline) {
-                Ok(way) => return Some(way),
+            match chain.run(trial, attempt, &outline) {
+                Ok(option) => return Some(option),
                 Err(stuck) if stuck.lots.is_empty() => return None,
-                Err(stuck) => self.leave(sketch, stuck),
+                Err(stuck) => self.leave(trial, stuck),
             }
         }
         None
     }
 
-    /// Puts work that cannot move back into the sketch.
-    fn leave(&mut self, sketch: &mut Sketch<'_>, stuck: Stuck) {
+    /// Puts work that cannot move back into the trial pool.
+    fn leave(&mut self, trial: &mut TrialPool<'_>, stuck: Stuck) {
         let Context { state, pool, .. } = self.context;
         let lots = stuck.lots.iter().filter_map(|id| state.bookings().get(id));
         let places = lots.flat_map(|lot| &lot.steps).flat_map(|step| &step.place);
@@ -78,7 +79,7 @@ impl<'a> RoomMaker<'a> {
         self.failures += 1;
         self.wasted += stuck.placed;
         if self.failures < FAILURES_MAX && self.wasted < WASTED_MAX {
-            return self.clear(sketch, |m| machines.contains(m));
+            return self.clear(trial, |m| machines.contains(m));
         }
 
         self.level += 1;
@@ -86,14 +87,14 @@ impl<'a> RoomMaker<'a> {
         self.wasted = 0;
         if let Some(hours) = SLACKS_H.get(self.level) {
             self.movable.slack_min_s = Some(hours * 3600);
-            self.clear(sketch, |_| true);
+            self.clear(trial, |_| true);
         }
     }
 
-    fn clear(&self, sketch: &mut Sketch<'_>, is_changed: impl Fn(&usize) -> bool) {
+    fn clear(&self, trial: &mut TrialPool<'_>, is_changed: impl Fn(&usize) -> bool) {
         let Context { state, pool, .. } = self.context;
 
-        for m in sketch.machines.clone().into_iter().filter(is_changed) {
+        for m in trial.machines.clone().into_iter().filter(is_changed) {
             let mut station = Station::clone(pool.station(m));
             // From the last on, so that no changeover stays behind for work that goes too.
             for (id, operation) in self.movable.on(pool, m).rev().filter_map(Occupation::operation) {
@@ -101,7 +102,7 @@ impl<'a> RoomMaker<'a> {
             }
             station.prune(state.now());
             station.recompute();
-            sketch.set_schedule(m, Arc::new(station));
+            trial.set_schedule(m, Arc::new(station));
         }
     }
 }

@@ -1,7 +1,8 @@
-//! A variant of the pool in which the need's lots are tried: with overtime open, other work cleared, or own work at another cut.
+//! A variant of the pool in which the request's lots are tried: with overtime open, other work
+//! cleared, or own work at another cut.
 
-use super::need::{Context, PlacedLot};
-use super::way::Way;
+use super::option::PlacementOption;
+use super::request::{Context, PlacedLot};
 use crate::pool::{Pool, reserve};
 use crate::view::View;
 use millpool_alliance::arrange::Lot;
@@ -30,8 +31,8 @@ pub(super) struct Attempt {
     pub(super) by: Option<i64>,
     /// The most that one lot may cost.
     pub(super) budget_fen: Option<i64>,
-    /// Room for overruns, in thousandths of each operation's time.
-    pub(super) room: i64,
+    /// The buffer for overruns, in thousandths of each operation's time.
+    pub(super) buffer: i64,
     /// The cut of own work.
     pub(super) cut: i64,
     pub(super) pins: Option<Pins>,
@@ -62,10 +63,15 @@ impl Outline {
         self.lots.iter().flat_map(|lot| &lot.places)
     }
 
-    /// Its way, among the work in `around`.
-    pub(super) fn into_way(self, context: Context<'_>, around: View<'_>, moves: Vec<Move>) -> Option<Way> {
-        let way = context.way(around.with_open_overtime(&self.claims).view(), &self.lots, moves)?;
-        Some(Way { claims: self.claims, premium_fen: self.premium_fen, ..way })
+    /// The outline as an option, among the work in `around`.
+    pub(super) fn into_option(
+        self,
+        context: Context<'_>,
+        around: View<'_>,
+        moves: Vec<Move>,
+    ) -> Option<PlacementOption> {
+        let option = context.option(around.with_open_overtime(&self.claims).view(), &self.lots, moves)?;
+        Some(PlacementOption { claims: self.claims, premium_fen: self.premium_fen, ..option })
     }
 
     /// Its price without the premium.
@@ -74,7 +80,7 @@ impl Outline {
     }
 }
 
-pub(super) struct Sketch<'a> {
+pub(super) struct TrialPool<'a> {
     context: Context<'a>,
     pool: Pool,
     /// The machines that can do any of the work.
@@ -89,12 +95,12 @@ pub(super) struct Sketch<'a> {
     undo: BTreeMap<usize, Arc<Station>>,
 }
 
-impl<'a> Sketch<'a> {
+impl<'a> TrialPool<'a> {
     /// None if overtime is wanted, and the machines offer none.
     pub(super) fn new(context: Context<'a>, has_overtime: bool) -> Option<Self> {
-        let Context { state, pool, need } = context;
+        let Context { state, pool, request } = context;
         let machines = eligible(context);
-        let until = need.order.ready_at(state.now()).max(state.now()) + OVERTIME_AHEAD_S;
+        let until = request.order.ready_at(state.now()).max(state.now()) + OVERTIME_AHEAD_S;
 
         let mut offered = BTreeMap::new();
         for &m in machines.iter().filter(|_| has_overtime) {
@@ -107,7 +113,7 @@ impl<'a> Sketch<'a> {
             return None;
         }
 
-        let mut sketch = Sketch {
+        let mut trial = TrialPool {
             context,
             pool: pool.clone(),
             machines: machines.clone(),
@@ -116,8 +122,8 @@ impl<'a> Sketch<'a> {
             jobs: BTreeMap::new(),
             undo: BTreeMap::new(),
         };
-        machines.into_iter().for_each(|m| sketch.set_schedule(m, pool.station(m).clone()));
-        Some(sketch)
+        machines.into_iter().for_each(|m| trial.set_schedule(m, pool.station(m).clone()));
+        Some(trial)
     }
 
     /// Replaces a machine's schedule for all later attempts.
@@ -152,7 +158,7 @@ impl<'a> Sketch<'a> {
     /// Lots that are each as large as still fits by the attempt's time; None if more than `most` are needed.
     pub(super) fn largest_first(&mut self, attempt: &Attempt, most: i64) -> Option<Vec<i64>> {
         self.pool.cut_own_work(attempt.cut, &self.machines);
-        let mut left = self.context.need.order.quantity;
+        let mut left = self.context.request.order.quantity;
         let mut sizes: Vec<i64> = Vec::new();
 
         for lots_left in (1..=most).rev() {
@@ -191,8 +197,9 @@ impl<'a> Sketch<'a> {
 
     fn place_all(&mut self, attempt: &Attempt, other: Option<&Pool>) -> Option<Outline> {
         let pins = attempt.pins.as_ref();
-        let seats = pins.iter().flat_map(|pins| &pins.lots).flat_map(|lot| &lot.placement);
-        let pinned: BTreeSet<usize> = seats.filter_map(|(machine, _)| self.pool.index(machine)).collect();
+        let assignments = pins.iter().flat_map(|pins| &pins.lots).flat_map(|lot| &lot.placement);
+        let pinned: BTreeSet<usize> =
+            assignments.filter_map(|(machine, _)| self.pool.index(machine)).collect();
         for m in pinned {
             let schedule = other.map(|other| other.station(m)).or(self.schedules.get(&m))?;
             self.edit(m, with_overtime(schedule, self.overtime_on(m, pins)));
@@ -208,16 +215,16 @@ impl<'a> Sketch<'a> {
             lots.push(PlacedLot { quantity, places, charge_fen: placement.charge });
         }
 
-        follow_changeovers(&self.pool, self.context.need.first_operation(), &mut lots);
+        refresh_changeovers(&self.pool, self.context.request.first_operation(), &mut lots);
         self.with_claims(attempt, lots)
     }
 
     fn place_lot(&mut self, attempt: &Attempt, quantity: i64, pinned: Option<&Lot>) -> Option<Placement> {
-        let Context { state, need, .. } = self.context;
+        let Context { state, request, .. } = self.context;
         let mut job = self.job(quantity)?;
         let pool = &self.pool;
         job.deadline =
-            job.deadline.into_iter().chain(attempt.by.map(|by| pool.work_by(need.order, by))).min();
+            job.deadline.into_iter().chain(attempt.by.map(|by| pool.work_by(request.order, by))).min();
         job.budget = job.budget.into_iter().chain(attempt.budget_fen).min();
 
         let keeps_starts = attempt.pins.as_ref().is_some_and(|pins| pins.keeps_starts);
@@ -230,22 +237,23 @@ impl<'a> Sketch<'a> {
         }
 
         let best = |job: &Job| solver::place_best(&pool.shop, &pool.lines, job, attempt.aim);
-        let search = |job: &Job| match need.displaced {
+        let search = |job: &Job| match request.displaced {
             None => pool.with_notice(state, job, best),
             Some(_) => Vec::from_iter(best(job)),
         };
-        // Kept starts have their room between them already.
-        let room = if keeps_starts { 0 } else { attempt.room };
-        reserve::with_room(pool, &job, room, solver::Cost::Charge, search).pop()
+        // Kept starts have their buffers between them already.
+        let buffer = if keeps_starts { 0 } else { attempt.buffer };
+        reserve::with_buffer(pool, &job, buffer, solver::Cost::Charge, search).pop()
     }
 
     /// The job of a lot. A new one has no deadline, so that a refusal can name the soonest date.
     fn job(&mut self, quantity: i64) -> Option<Job> {
-        let Context { state, need, .. } = self.context;
-        let build = || match need.displaced {
+        let Context { state, request, .. } = self.context;
+        let build = || match request.displaced {
             Some(displaced) => (displaced.job)(&self.pool, quantity),
             None => {
-                let job = self.pool.order_job(state, &need.order.lot_of(quantity), &Terms::default()).ok()?;
+                let job =
+                    self.pool.order_job(state, &request.order.lot_of(quantity), &Terms::default()).ok()?;
                 Some(Job { deadline: None, ..job })
             }
         };
@@ -254,16 +262,16 @@ impl<'a> Sketch<'a> {
     }
 
     fn occupy(&mut self, index: usize, quantity: i64, placement: &Placement) {
-        let need = self.context.need;
+        let request = self.context.request;
         let mut edited: BTreeMap<usize, Station> = BTreeMap::new();
 
-        for (k, step) in (need.first_operation()..).zip(&placement.steps) {
+        for (k, step) in (request.first_operation()..).zip(&placement.steps) {
             let station =
                 edited.entry(step.machine).or_insert_with(|| Station::clone(self.pool.station(step.machine)));
             let start = self.pool.second(step.start);
             station.put(Occupation::of(
                 (trial_id(index), k as u32),
-                &need.order.planned(k),
+                &request.order.planned(k),
                 quantity,
                 &station.machine,
                 start,
@@ -296,7 +304,7 @@ impl<'a> Sketch<'a> {
         }
     }
 
-    /// Adds the overtime that the lots and their room use.
+    /// Adds the overtime that the lots and their buffers use.
     fn with_claims(&self, attempt: &Attempt, lots: Vec<PlacedLot>) -> Option<Outline> {
         let mut used: BTreeMap<(usize, Window), Window> = BTreeMap::new();
         let mut end = 0;
@@ -310,15 +318,15 @@ impl<'a> Sketch<'a> {
             end = end.max(work.end);
 
             for period in self.overtime_on(m, attempt.pins.as_ref()).into_iter().filter(is_used) {
-                let room_s =
-                    (open.work_between(work.start, work.end) - place.changeover_s) * attempt.room / 1000;
-                let part = Window::new(work.start.max(period.start), (work.end + room_s).min(period.end));
+                let buffer_s =
+                    (open.work_between(work.start, work.end) - place.changeover_s) * attempt.buffer / 1000;
+                let part = Window::new(work.start.max(period.start), (work.end + buffer_s).min(period.end));
                 let hull = used.entry((m, period)).or_insert(part);
                 *hull = Window::new(hull.start.min(part.start), hull.end.max(part.end));
             }
         }
 
-        let completes_at = end + self.context.need.order.final_wait_s();
+        let completes_at = end + self.context.request.order.final_wait_s();
         let mut outline = Outline { lots, claims: Vec::new(), premium_fen: 0, completes_at };
         for ((m, _), window) in used {
             let claim = Claim { machine: self.pool.machine(m).clone(), window };
@@ -331,7 +339,7 @@ impl<'a> Sketch<'a> {
 }
 
 /// Takes the ends of lots from the pool, where work that was placed later may have shortened a changeover.
-pub(super) fn follow_changeovers(pool: &Pool, first: usize, lots: &mut [PlacedLot]) {
+pub(super) fn refresh_changeovers(pool: &Pool, first: usize, lots: &mut [PlacedLot]) {
     for (index, lot) in lots.iter_mut().enumerate() {
         for (k, place) in (first as u32..).zip(&mut lot.places) {
             let Some(station) = pool.index(&place.machine).map(|m| pool.station(m)) else { continue };
@@ -343,11 +351,11 @@ pub(super) fn follow_changeovers(pool: &Pool, first: usize, lots: &mut [PlacedLo
     }
 }
 
-fn eligible(Context { pool, need, .. }: Context<'_>) -> Vec<usize> {
-    let route = &need.order.route[need.first_operation()..];
+fn eligible(Context { pool, request, .. }: Context<'_>) -> Vec<usize> {
+    let route = &request.order.route[request.first_operation()..];
     let can_work = |m: &usize| {
         let machine = &pool.station(*m).machine;
-        route.iter().any(|it| it.class == machine.class && eligibility::eligible(need.order, it, machine))
+        route.iter().any(|it| it.class == machine.class && eligibility::eligible(request.order, it, machine))
     };
 
     (0..pool.shop.machines.len()).filter(can_work).collect()

@@ -1,6 +1,6 @@
 //! What a caller asks of the search.
 
-use super::way::{Candidate, Way};
+use super::option::{Candidate, PlacementOption};
 use crate::pool::Pool;
 use crate::view::View;
 use millpool_alliance::arrange::{Layout, Lot};
@@ -14,27 +14,27 @@ use std::sync::Arc;
 
 /// Work that needs time, with what is agreed for it and what may be used.
 #[derive(Clone, Copy)]
-pub(crate) struct Need<'a> {
+pub(crate) struct PlacementRequest<'a> {
     pub(crate) order: &'a Order,
     pub(crate) terms: &'a Terms,
     /// A promise by this time is on time.
     pub(crate) wanted_by: i64,
-    pub(crate) means: Means,
+    pub(crate) allowed: AllowedMoves,
     /// Set if the work is booked already.
     pub(crate) displaced: Option<Displaced<'a>>,
     /// The booking that the work belongs to, whose other lots do not move.
     pub(crate) staying: Option<BookingId>,
     /// Places that were quoted, and may need other work to move.
     pub(crate) proposed: Option<&'a Proposed>,
-    /// The caller also wants the best ways for the other objectives.
+    /// The caller also wants the best options for the other objectives.
     pub(crate) lists_options: bool,
-    /// Has the last word on any way but a plain one.
-    pub(crate) is_valid: &'a dyn Fn(&Way) -> bool,
+    /// Has the last word on any option but a plain one.
+    pub(crate) is_valid: &'a dyn Fn(&PlacementOption) -> bool,
 }
 
 /// What the search may use besides free time.
 #[derive(Clone, Copy)]
-pub(crate) struct Means {
+pub(crate) struct AllowedMoves {
     /// Moving other pool work within its promises.
     pub(crate) moves: bool,
     pub(crate) overtime: bool,
@@ -42,20 +42,20 @@ pub(crate) struct Means {
     pub(crate) lots_max: i64,
 }
 
-impl Means {
+impl AllowedMoves {
     /// One lot in free time.
-    pub(crate) const PLAIN: Means = Means { moves: false, overtime: false, lots_max: 1 };
+    pub(crate) const PLAIN: AllowedMoves = AllowedMoves { moves: false, overtime: false, lots_max: 1 };
     /// The same with overtime, which is quick enough for the planner's own thread.
-    pub(crate) const QUICK: Means = Means { overtime: true, ..Means::PLAIN };
+    pub(crate) const QUICK: AllowedMoves = AllowedMoves { overtime: true, ..AllowedMoves::PLAIN };
 
     /// All that an order allows, except overtime.
-    pub(crate) fn in_regular_time(order: &Order) -> Means {
-        Means { overtime: false, ..Means::of(order) }
+    pub(crate) fn in_regular_time(order: &Order) -> AllowedMoves {
+        AllowedMoves { overtime: false, ..AllowedMoves::of(order) }
     }
 
     /// All that an order allows.
-    pub(crate) fn of(order: &Order) -> Means {
-        Means { moves: true, overtime: true, lots_max: order.lots_max() }
+    pub(crate) fn of(order: &Order) -> AllowedMoves {
+        AllowedMoves { moves: true, overtime: true, lots_max: order.lots_max() }
     }
 }
 
@@ -99,16 +99,16 @@ impl Proposed {
     }
 }
 
-impl<'a> Need<'a> {
+impl<'a> PlacementRequest<'a> {
     /// A new order, wanted by its due date or an earlier limit.
-    pub(crate) fn new(order: &'a Order, terms: &'a Terms, means: Means) -> Self {
+    pub(crate) fn new(order: &'a Order, terms: &'a Terms, allowed: AllowedMoves) -> Self {
         let wanted_by = [order.deadline, terms.promised_by].into_iter().flatten().fold(order.due, i64::min);
 
-        Need {
+        PlacementRequest {
             order,
             terms,
             wanted_by,
-            means,
+            allowed,
             displaced: None,
             staying: None,
             proposed: None,
@@ -165,7 +165,7 @@ pub(crate) fn aim(objective: Objective) -> Aim {
     }
 }
 
-/// The places of one lot of the need.
+/// The places of one lot of the request.
 #[derive(Clone)]
 pub(super) struct PlacedLot {
     pub(super) quantity: i64,
@@ -174,7 +174,7 @@ pub(super) struct PlacedLot {
 }
 
 impl PlacedLot {
-    pub(super) fn seats(&self) -> Lot {
+    pub(super) fn to_lot(&self) -> Lot {
         let placement = self.places.iter().map(|place| (place.machine.clone(), place.start)).collect();
         Lot { quantity: self.quantity, placement }
     }
@@ -185,18 +185,23 @@ impl PlacedLot {
 pub(super) struct Context<'a> {
     pub(super) state: View<'a>,
     pub(super) pool: &'a Pool,
-    pub(super) need: &'a Need<'a>,
+    pub(super) request: &'a PlacementRequest<'a>,
 }
 
 impl Context<'_> {
-    /// The way of these lots, with the forecast that they have among the work in `around`.
-    pub(super) fn way(self, around: View<'_>, lots: &[PlacedLot], moves: Vec<Move>) -> Option<Way> {
+    /// The option for these lots, with the forecast that they have among the work in `around`.
+    pub(super) fn option(
+        self,
+        around: View<'_>,
+        lots: &[PlacedLot],
+        moves: Vec<Move>,
+    ) -> Option<PlacementOption> {
         let places: Vec<Place> = lots.iter().flat_map(|lot| lot.places.iter().cloned()).collect();
         let forecast = self.forecast(around, &places)?;
         let priced: Vec<(Price, Carbon)> = lots.iter().map(|lot| self.price(lot)).collect::<Option<_>>()?;
         let (price, carbon) = price::sum(priced.iter().map(|(price, carbon)| (price, carbon)));
 
-        let option = Candidate {
+        let candidate = Candidate {
             sub_lots: lots.iter().filter(|_| lots.len() > 1).map(|lot| lot.quantity).collect(),
             completes_at: forecast.planned_at,
             price,
@@ -204,16 +209,16 @@ impl Context<'_> {
             ..Candidate::at(&places)
         };
         let harm_bp = self.harm_bp(around, places, &moves);
-        Some(Way {
-            option,
-            layout: Layout { lots: lots.iter().map(PlacedLot::seats).collect(), moves, ..Layout::default() },
+        Some(PlacementOption {
+            candidate,
+            layout: Layout { lots: lots.iter().map(PlacedLot::to_lot).collect(), moves, ..Layout::default() },
             claims: Vec::new(),
             premium_fen: 0,
             delivery_saving_fen: 0,
-            promised_by: self.state.promise_for(self.need.order, self.need.terms, &forecast),
+            promised_by: self.state.promise_for(self.request.order, self.request.terms, &forecast),
             forecast,
             harm_bp,
-            lot_handicap_s: super::way::lot_handicap_s(self.state, self.need.order),
+            lot_handicap_s: super::option::lot_handicap_s(self.state, self.request.order),
         })
     }
 
@@ -231,12 +236,12 @@ impl Context<'_> {
             });
         }
 
-        around.harm_bp(&places, self.need.staying)
+        around.harm_bp(&places, self.request.staying)
     }
 
     fn forecast(self, around: View<'_>, places: &[Place]) -> Option<Forecast> {
-        let Some(displaced) = self.need.displaced.filter(|displaced| displaced.from > 0) else {
-            return Some(around.forecast_order(self.need.order, places));
+        let Some(displaced) = self.request.displaced.filter(|displaced| displaced.from > 0) else {
+            return Some(around.forecast_order(self.request.order, places));
         };
 
         let mut lot = displaced.lot.clone();
@@ -247,10 +252,10 @@ impl Context<'_> {
     }
 
     fn price(self, lot: &PlacedLot) -> Option<(Price, Carbon)> {
-        let order = self.need.order;
+        let order = self.request.order;
         let machines: Vec<MachineId> = lot.places.iter().map(|place| place.machine.clone()).collect();
 
-        match self.need.displaced {
+        match self.request.displaced {
             Some(_) => {
                 Some((Price { processing_fen: lot.charge_fen, ..Price::default() }, Carbon::default()))
             }

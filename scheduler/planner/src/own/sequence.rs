@@ -5,13 +5,13 @@ use millpool_alliance::own::{Edit, OrderView, OwnPlan, Seat, Stage, Task};
 
 /// A waiting step.
 #[derive(Clone, Copy)]
-pub(super) struct Turn<'a> {
+pub(super) struct QueuedStep<'a> {
     pub(super) of: OrderView<'a>,
     pub(super) k: usize,
     pub(super) machine: u32,
 }
 
-impl<'a> Turn<'a> {
+impl<'a> QueuedStep<'a> {
     pub(super) fn task(&self) -> &'a Task {
         &self.of.route[self.k]
     }
@@ -22,17 +22,21 @@ impl<'a> Turn<'a> {
 }
 
 /// A plan's waiting steps, in its sequence.
-pub(super) fn of<'a>(own: &OwnPlan<'a>) -> Vec<Turn<'a>> {
+pub(super) fn of<'a>(own: &OwnPlan<'a>) -> Vec<QueuedStep<'a>> {
     let steps = own.plan.sequence.iter().map(|task| own.step_of(*task));
     let waiting = steps.filter(|(of, k)| of.route[*k].stage == Stage::Waiting);
 
-    waiting.filter_map(|(of, k)| Some(Turn { of, k, machine: of.route[k].machine? })).collect()
+    waiting.filter_map(|(of, k)| Some(QueuedStep { of, k, machine: of.route[k].machine? })).collect()
 }
 
 impl Search<'_> {
     /// A candidate in another sequence.
-    pub(super) fn in_turns(&self, candidate: &Candidate, turns: &[Turn<'_>]) -> Option<Candidate> {
-        let seats = turns.iter().map(Turn::seat).collect();
+    pub(super) fn with_sequence(
+        &self,
+        candidate: &Candidate,
+        sequence: &[QueuedStep<'_>],
+    ) -> Option<Candidate> {
+        let seats = sequence.iter().map(QueuedStep::seat).collect();
         self.judge(Edit { machines: candidate.machine_ids(), seats, ..candidate.edit.clone() }).ok()
     }
 }

@@ -18,13 +18,13 @@ const OVERTIME_HANDICAP_S: i64 = 1800;
 /// The same for moving other work.
 const MOVES_HANDICAP_S: i64 = 900;
 
-/// Lots, moves and overtime that meet a need.
+/// Lots, moves and overtime that meet a request.
 #[doc(hidden)]
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub struct Way {
+pub struct PlacementOption {
     /// Its places, and its price without the premium.
-    pub option: Candidate,
+    pub candidate: Candidate,
     /// Its lots, and the work that moves for them.
     pub layout: Layout,
     /// Its overtime.
@@ -43,25 +43,25 @@ pub struct Way {
     pub(super) lot_handicap_s: i64,
 }
 
-impl Way {
-    /// The way of lots that `state` has just booked.
+impl PlacementOption {
+    /// The option for lots that `state` has just booked.
     pub(crate) fn of_booked(
         state: View<'_>,
         whole: Whole<'_>,
         moves: Vec<Move>,
         claims: Vec<Claim>,
-    ) -> Option<Way> {
-        let seated = |lot: &Arc<Booking>| {
+    ) -> Option<PlacementOption> {
+        let to_lot = |lot: &Arc<Booking>| {
             let places = lot.steps.iter().flat_map(|step| &step.place);
             Lot {
                 quantity: lot.order.quantity,
                 placement: places.map(|it| (it.machine.clone(), it.start)).collect(),
             }
         };
-        let layout = Layout { lots: whole.lots.iter().map(seated).collect(), moves, ..Layout::default() };
+        let layout = Layout { lots: whole.lots.iter().map(to_lot).collect(), moves, ..Layout::default() };
 
-        Some(Way {
-            option: Candidate::of_lots(whole.lots),
+        Some(PlacementOption {
+            candidate: Candidate::of_lots(whole.lots),
             layout,
             claims,
             premium_fen: state.agreed_overtime_fen(whole.first.id),
@@ -74,13 +74,13 @@ impl Way {
     }
 
     /// The same with a fee on top of its price, for ranking.
-    pub(crate) fn with_fee(self, fen: i64) -> Way {
-        Way { premium_fen: self.premium_fen + fen, ..self }
+    pub(crate) fn with_fee(self, fen: i64) -> PlacementOption {
+        PlacementOption { premium_fen: self.premium_fen + fen, ..self }
     }
 
     /// Its whole price.
     pub fn price_fen(&self) -> i64 {
-        self.option.price.total_fen() + self.premium_fen
+        self.candidate.price.total_fen() + self.premium_fen
     }
 
     /// Whether it is one lot in free time.
@@ -88,7 +88,7 @@ impl Way {
         self.layout.lots.len() == 1 && self.layout.moves.is_empty() && self.claims.is_empty()
     }
 
-    /// The time that it must save to be worth its means, seconds.
+    /// The time that it must save to be worth its sub-lots, overtime and moves, seconds.
     pub(super) fn handicap_s(&self) -> i64 {
         self.lot_handicap_s * (self.layout.lots.len() as i64 - 1)
             + OVERTIME_HANDICAP_S * i64::from(!self.claims.is_empty())
@@ -101,10 +101,10 @@ impl Way {
     }
 
     /// Whether nobody would choose the other.
-    pub(super) fn dominates(&self, other: &Way) -> bool {
+    pub(super) fn dominates(&self, other: &PlacementOption) -> bool {
         self.weighed_promise() <= other.weighed_promise()
             && self.price_fen() <= other.price_fen()
-            && self.option.carbon.total_g() <= other.option.carbon.total_g()
+            && self.candidate.carbon.total_g() <= other.candidate.carbon.total_g()
     }
 }
 
@@ -119,7 +119,7 @@ pub(crate) fn one_lot(order: &Order, placement: Vec<(MachineId, i64)>) -> Layout
     Layout { lots: vec![Lot { quantity: order.quantity, placement }], ..Layout::default() }
 }
 
-/// One way to make an order.
+/// One option for making an order.
 #[derive(Clone, Debug, Default)]
 pub struct Candidate {
     /// Pieces of each sub-lot; empty for one lot.
@@ -152,8 +152,8 @@ impl Candidate {
     }
 
     pub(super) fn is_at(&self, places: &[Place]) -> bool {
-        let seats = self.seats.iter().map(|(machine, start)| (*start, machine));
-        seats.eq(places.iter().map(|place| (place.start, &place.machine)))
+        let assignments = self.seats.iter().map(|(machine, start)| (*start, machine));
+        assignments.eq(places.iter().map(|place| (place.start, &place.machine)))
     }
 
     /// The option that would result in these lots.

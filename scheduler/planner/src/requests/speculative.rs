@@ -1,4 +1,4 @@
-//! The live state: the applied state plus in-flight proposals, and the pool derived from it.
+//! The speculative state: the applied state plus in-flight proposals, and the pool derived from it.
 
 use super::request::Write;
 use crate::orders::BookingRequest;
@@ -6,7 +6,7 @@ use crate::orders::{self, Offers};
 use crate::pool::Pool;
 use crate::pool::reachable::{check_untouched, takes};
 use crate::repair;
-use crate::search::{self, Means, one_lot};
+use crate::search::{self, AllowedMoves, one_lot};
 use crate::view::View;
 use millpool_alliance::arrange::{Change, Layout};
 use millpool_alliance::command::{Event, Happening};
@@ -26,7 +26,7 @@ use std::sync::Arc;
 /// Retry interval for displaced work that could not be rescheduled, seconds of the alliance's clock.
 const REPAIR_AGAIN_S: i64 = 600;
 
-pub(crate) struct Live {
+pub(crate) struct SpeculativeState {
     /// The term in which this node leads.
     pub(crate) term: u64,
     pub(crate) state: State,
@@ -42,9 +42,9 @@ pub(crate) struct Live {
     pool: Option<Pool>,
 }
 
-impl Live {
+impl SpeculativeState {
     pub(crate) fn new(term: u64, state: State) -> Self {
-        Live {
+        SpeculativeState {
             term,
             state,
             needs_repair: false,
@@ -65,7 +65,7 @@ impl Live {
         }
         // An unchanged plan frees no time, and must not trigger another repair.
         let changed = term != self.term || state.plan_revision() != self.state.plan_revision();
-        Live { term, state, pool, time_freed: self.time_freed || changed, ..self }
+        SpeculativeState { term, state, pool, time_freed: self.time_freed || changed, ..self }
     }
 
     fn pool(&mut self) -> &mut Pool {
@@ -81,7 +81,8 @@ impl Live {
         Ok(())
     }
 
-    /// [`Live::apply`] for an optimised plan, which must still cost less than the current one, or restore a promise.
+    /// [`SpeculativeState::apply`] for an optimised plan, which must still cost less than the
+    /// current one, or restore a promise.
     pub(crate) fn improve(&mut self, entry: &Entry) -> Result<(), Refusal> {
         let mut improved = self.state.clone();
         let outcome = improved.attempt(self.state.revision() + 1, entry)?;
@@ -129,12 +130,12 @@ impl Live {
         }
         let is_repair =
             matches!(entry.command.without_overtime(), Command::CommitPlan { kind: PlanKind::Repair, .. });
-        let takes_room = is_repair
+        let takes_capacity = is_repair
             || matches!(
                 entry.command.without_overtime(),
                 Command::Book { .. } | Command::Arrange { change: Change::Book { .. }, .. }
             );
-        if outcome.changes.plan && !takes_room {
+        if outcome.changes.plan && !takes_capacity {
             self.needs_repair |= outcome.changes.bookings.values().any(|b| repair::is_needed(&self.state, b));
             self.time_freed = true;
         }
@@ -161,9 +162,9 @@ impl Live {
     }
 
     /// Examines them, and applies the entry that improves them, if there is one.
-    pub(crate) fn follow_floor(&mut self, at: i64, disconnected: &BTreeSet<PlantId>) -> Option<Entry> {
+    pub(crate) fn left_shift_queues(&mut self, at: i64, disconnected: &BTreeSet<PlantId>) -> Option<Entry> {
         let state = self.state.as_of(at).without_word_of(disconnected);
-        let entry = repair::follow(&state, &self.changed).and_then(|command| {
+        let entry = repair::left_shift(&state, &self.changed).and_then(|command| {
             self.accept(Entry { at, caller: crate::operator(), request: None, command }).ok()
         });
 
@@ -171,14 +172,15 @@ impl Live {
         entry
     }
 
-    /// [`Live::apply`] that returns the entry.
+    /// [`SpeculativeState::apply`] that returns the entry.
     pub(crate) fn accept(&mut self, entry: Entry) -> Result<Entry, Refusal> {
         self.apply(&entry)?;
         Ok(entry)
     }
 
-    /// [`Live::accept`] for a caller's command. It refuses to promise or withdraw work at a plant that would not learn of it:
-    /// one that is offline, or `disconnected` and not yet recorded as offline.
+    /// [`SpeculativeState::accept`] for a caller's command. It refuses to promise or withdraw work
+    /// at a plant that would not learn of it: one that is offline, or `disconnected` and not yet
+    /// recorded as offline.
     pub(crate) fn execute(
         &mut self,
         entry: Entry,
@@ -296,7 +298,7 @@ impl Live {
     }
 
     pub(crate) fn quote(&mut self, order: &Order, now: i64) -> Result<Offers, Refusal> {
-        let Live { state, pool, .. } = self;
+        let SpeculativeState { state, pool, .. } = self;
         let pool = pool.get_or_insert_with(|| Pool::build(state, state.now()));
         orders::plain_offers(View::of(state), pool, order, now)
     }
@@ -307,7 +309,8 @@ impl Live {
         let now = self.state.now().max(at);
         let confirmed_at = now + wanted.hold_s;
         let quoted = wanted.quoted.as_ref().filter(|_| write.placement_retries == 0);
-        if let Some(quoted) = quoted.filter(|seats| takes(View::of(&self.state.as_of(confirmed_at)), seats))
+        if let Some(quoted) =
+            quoted.filter(|assignments| takes(View::of(&self.state.as_of(confirmed_at)), assignments))
             && let Ok(entry) = self.accept(write.entry(at, wanted.at(quoted.clone())))
         {
             return Ok(entry);
@@ -316,20 +319,19 @@ impl Live {
         within("hold_s", wanted.hold_s, 0, HOLD_MAX_S)?;
 
         let confirmed = self.state.as_of(confirmed_at);
-        let need = wanted.need(Means::QUICK);
+        let request = wanted.placement_request(AllowedMoves::QUICK);
         let found = match write.on_time_only {
-            true => {
-                search::fast_path(View::of(&confirmed), self.pool(), &need)?.ok_or_else(needs_full_search)?
-            }
-            false => search::plan(View::of(&confirmed), self.pool(), &need)
+            true => search::fast_path(View::of(&confirmed), self.pool(), &request)?
+                .ok_or_else(needs_full_search)?,
+            false => search::plan(View::of(&confirmed), self.pool(), &request)
                 .map_err(|it| after_hold(it, wanted.hold_s))?,
         };
 
-        // A premium may exceed the buyer's credit, so a way with overtime has a fallback.
+        // A premium may exceed the buyer's credit, so an option with overtime has a fallback.
         let mut booked = Err(needs_full_search());
-        for way in found.ways {
-            let is_plain = way.is_plain();
-            booked = self.accept(write.entry(at, wanted.command(way.layout, way.claims)));
+        for option in found.options {
+            let is_plain = option.is_plain();
+            booked = self.accept(write.entry(at, wanted.command(option.layout, option.claims)));
             if booked.is_ok() || is_plain {
                 break;
             }
@@ -389,7 +391,7 @@ impl Live {
             View::of(&state),
             self.pool(),
             booking,
-            Means::of(&booking.order),
+            AllowedMoves::of(&booking.order),
             &mut excess_fen,
         ) else {
             // The buyer is told, and decides.
