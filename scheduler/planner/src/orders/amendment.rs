@@ -243,7 +243,7 @@ impl Amendment<'_> {
     }
 
     fn choice(&self, command: Command) -> Result<Choice, Refusal> {
-        let claims = command.option().map(|option| option.claims.clone()).unwrap_or_default();
+        let claims = command.way().map(|way| way.claims.clone()).unwrap_or_default();
         let (proposal, after) = Proposal::with_state_after(self.state, self.caller, command)?;
         let option = Whole::of(&proposal.lots)
             .and_then(|whole| PlacementOption::of_booked(View::of(&after), whole, Vec::new(), claims));

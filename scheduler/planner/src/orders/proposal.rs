@@ -55,13 +55,13 @@ impl Proposal {
     }
 
     fn edited(mut self, edit: impl FnOnce(&mut Change, &mut Layout)) -> Proposal {
-        let mut option = self.command.option().cloned();
+        let mut way = self.command.way().cloned();
         if let Command::Arrange { change, layout } =
-            option.as_mut().map_or(&mut self.command, |option| &mut option.command)
+            way.as_mut().map_or(&mut self.command, |way| &mut way.command)
         {
             edit(change, layout);
         }
 
-        Proposal { command: option.map_or(self.command, Command::of_way), ..self }
+        Proposal { command: way.map_or(self.command, Command::of_way), ..self }
     }
 }

@@ -69,10 +69,10 @@ fn promise_early(state: View<'_>, order: &Order, ranked: &mut [PlacementOption])
     let fastest_plain = plain.min_by_key(|&k| (ranked[k].weighed_promise(), ranked[k].price_fen()));
 
     for (k, option) in ranked.iter_mut().enumerate() {
-        let has_paid_means = !option.claims.is_empty() || option.layout.lots.len() > 1;
+        let has_extra_cost = !option.claims.is_empty() || option.layout.lots.len() > 1;
         let is_for_speed = option.candidate.best_for.contains(&Objective::Fastest)
             || fastest_plain == Some(k)
-            || (has_paid_means && k > 0);
+            || (has_extra_cost && k > 0);
         if is_for_speed {
             option.promised_by = state.promise_for(order, &fastest, &option.forecast);
         }
@@ -81,7 +81,7 @@ fn promise_early(state: View<'_>, order: &Order, ranked: &mut [PlacementOption])
 
 fn mark(options: &mut [PlacementOption], objective: Objective, key: fn(&PlacementOption) -> (i64, i64)) {
     if let Some(best) = options.iter_mut().min_by_key(|option| key(option)) {
-        best.option.best_for.push(objective);
+        best.candidate.best_for.push(objective);
     }
 }
 

@@ -33,7 +33,7 @@ fn may_search(failure: &Failure) -> bool {
     matches!(failure, Failure::Refused(refusal) if may_overcome(refusal))
 }
 
-/// The command for the best option for an order that the fast path cannot.
+/// The command that books the best option of an order that the fast path cannot place.
 fn search_booking(
     state: &State,
     caller: &Caller,

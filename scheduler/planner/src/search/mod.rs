@@ -53,7 +53,7 @@ impl Found {
     }
 }
 
-/// The options to meet a request, or why there is none.
+/// The options that meet a request, or why there is none.
 pub(crate) fn plan(state: View<'_>, pool: &Pool, request: &PlacementRequest<'_>) -> Result<Found, Refusal> {
     let mut search = Search::new(state, pool, request);
 

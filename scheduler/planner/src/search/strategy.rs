@@ -168,7 +168,8 @@ impl<'a> Strategy<'a> {
         completes_at <= request.planned_by(state) || !known.iter().any(is_sooner)
     }
 
-    /// Ways that are on time and cost less than the `soonest`. They may end later, so they can use fewer lots and cheaper machines.
+    /// Options that are on time and cost less than the `soonest`. They may end later, so they can
+    /// use fewer lots and cheaper machines.
     fn cheaper(&mut self, soonest: &Tried, mut known_fen: Option<i64>) -> Vec<PlacementOption> {
         let context @ Context { state, request, .. } = self.context;
         let earliest = soonest.option.forecast.planned_at;

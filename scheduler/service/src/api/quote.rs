@@ -56,8 +56,7 @@ async fn improved(core: &Core, caller: Caller, order: &Order, automatic: &Automa
     let mut quoted = core.planner.complete_offers(caller, order, fast, newest).await?;
 
     let soonest = quoted.options.first().map(|option| &option.candidate);
-    let first =
-        soonest.map(|option| [notes::late(order, option.completes_at), notes::split(&option.sub_lots)]);
+    let first = soonest.map(|it| [notes::late(order, it.completes_at), notes::split(&it.sub_lots)]);
     quoted.notes.splice(0..0, first.into_iter().flatten().flatten().chain(automatic.notes(order)));
     Ok(quoted)
 }

@@ -25,7 +25,7 @@ fn overtime_is_an_option_and_is_bought_only_when_it_helps() {
     assert_eq!(closing(&alliance, 0), time(0, 16));
     assert!(purchase(&alliance, &order, &Terms::default()).is_none());
     let [found] = options(&alliance, &order).try_into().unwrap();
-    assert_eq!((found.option.completes_at, found.premium_fen), (time(0, 17) + 10 * MINUTE, 27_000));
+    assert_eq!((found.candidate.completes_at, found.premium_fen), (time(0, 17) + 10 * MINUTE, 27_000));
     assert_eq!(found.claims, [claim(time(0, 16), time(0, 17) + 30 * MINUTE)]);
 }
 

@@ -28,7 +28,7 @@ fn a_list_keeps_its_shared_delivery_in_any_sequence_and_at_other_times() {
     for (is_reversed, is_displaced) in [(false, false), (true, false), (false, true), (true, true)] {
         let mut alliance = delivering();
         let mut plan = preview(&alliance, &[18, 18, 18, 25].map(|day| line(2, time(day, 17))));
-        let saved_fen: i64 = plan.planned.iter().map(|it| it.option.delivery_saving_fen).sum();
+        let saved_fen: i64 = plan.planned.iter().map(|it| it.placement.delivery_saving_fen).sum();
         assert_eq!(saved_fen, 10_000);
 
         if is_reversed {
@@ -45,7 +45,7 @@ fn a_list_keeps_its_shared_delivery_in_any_sequence_and_at_other_times() {
 fn a_row_is_not_booked_above_its_preview_if_the_payer_is_left_out() {
     let mut alliance = delivering();
     let mut plan = preview(&alliance, &[18, 18].map(|day| line(2, time(day, 17))));
-    plan.planned.retain(|it| it.option.delivery_saving_fen > 0);
+    plan.planned.retain(|it| it.placement.delivery_saving_fen > 0);
 
     assert_eq!(plan.planned.len(), 1);
     assert!(commit(&mut alliance, &plan).is_empty());
@@ -166,7 +166,7 @@ fn sub_lots_on_one_delivery_are_booked_as_previewed_and_as_quoted() {
 
     let mut alliance = two_mills();
     let plan = preview_as_quoted(&alliance, std::slice::from_ref(&order));
-    assert_eq!(plan.planned[0].option.delivery_saving_fen, 2000);
+    assert_eq!(plan.planned[0].placement.delivery_saving_fen, 2000);
     assert_eq!(commit(&mut alliance, &plan), promises(&plan));
 
     let alliance = two_mills();

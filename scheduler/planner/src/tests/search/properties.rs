@@ -125,7 +125,7 @@ fn one_order_gets_the_same_date_and_price_by_every_way_in() {
         let request = Request { id: "row".into(), method: String::new(), fingerprint: 0 };
         let item = Item::new(0, request, Arc::new(order.clone()), Terms::default(), Vec::new());
         assert_eq!(
-            Deal::of(&list::tests::previewed(alliance, vec![item]).planned[0].option),
+            Deal::of(&list::tests::previewed(alliance, vec![item]).planned[0].placement),
             expected,
             "{case}: list"
         );
