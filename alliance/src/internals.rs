@@ -3,6 +3,8 @@
 //! A unit test that applied an entry would compile the whole crate a second time.
 
 #[cfg(feature = "planted")]
+pub use crate::base::injected::gates::{Gate, invert_gate, take_asked_gates};
+#[cfg(feature = "planted")]
 pub use crate::fulfilment::faults::{Fault, inject};
 
 use crate::base::encoding::{self, Encode};

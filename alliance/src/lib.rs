@@ -70,6 +70,8 @@ pub mod state;
 #[doc(hidden)]
 pub mod supplies;
 
+#[doc(hidden)]
+pub use base::features::Feature;
 pub use base::{
     digest, encoding, family, format, id, injected, refusal, restoration, stored_text, table, window,
 };

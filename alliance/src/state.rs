@@ -7,6 +7,7 @@ pub use crate::shopfloor::agent::{Agent, OUTBOXES_MAX, Outbox};
 pub use image::Image;
 
 use crate::base::encoding::checksum;
+use crate::base::features::Feature;
 use crate::base::format::Format;
 use crate::base::refusal::{Reason, Refusal};
 use crate::base::restoration::Restoration;
@@ -120,11 +121,27 @@ impl State {
         self.format_since
     }
 
+    /// Whether a feature applies in the cluster's format.
+    #[doc(hidden)]
+    #[inline]
+    #[cfg_attr(feature = "planted", track_caller)]
+    pub fn has(&self, feature: Feature) -> bool {
+        self.format.has(feature)
+    }
+
+    /// Refuses `what` until the cluster's format has a feature.
+    #[doc(hidden)]
+    #[cfg_attr(feature = "planted", track_caller)]
+    pub fn require(&self, feature: Feature, what: &str) -> Result<(), Refusal> {
+        if self.has(feature) { Ok(()) } else { Err(self.format_too_old(feature.since(), what)) }
+    }
+
     /// Refuses `feature` until the cluster writes `format`: a coordinator of an older release would ignore or misread it.
     pub fn require_format(&self, format: Format, feature: &str) -> Result<(), Refusal> {
-        if self.format >= format {
-            return Ok(());
-        }
+        if self.format >= format { Ok(()) } else { Err(self.format_too_old(format, feature)) }
+    }
+
+    fn format_too_old(&self, format: Format, feature: &str) -> Refusal {
         let message = msg!(
             "format-too-old",
             "{feature} needs storage format {format}, and the cluster writes {current}; finish upgrading every coordinator and \
@@ -133,6 +150,6 @@ impl State {
             format,
             current = self.format
         );
-        Err(Refusal::new(Reason::WrongStatus, message))
+        Refusal::new(Reason::WrongStatus, message)
     }
 }

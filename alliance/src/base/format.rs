@@ -3,8 +3,7 @@
 //! Two releases run side by side during an upgrade, and the older one stops at anything it cannot read. A cluster therefore
 //! writes the format that its state names. The leader raises it with a log entry once every member supports the next one.
 //!
-//! Every format from 14 on is read for good. A rule that changed compares the state's format with the named gate that
-//! introduced the change (`self.format >= Format::V15`), never with [`Format::NEWEST`], and the old rule stays.
+//! Every format from 14 on is read for good. `features.rs` names the rules that each one adds.
 
 /// A format of entries and snapshots.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -29,8 +28,11 @@ impl Format {
     /// and the second of two starts within a minute ends the first.
     #[doc(hidden)]
     pub const V19: Format = Format(19);
+    /// The format of version 0.4.0.
+    #[doc(hidden)]
+    pub const V20: Format = Format(20);
     /// Every format that this release reads, oldest first.
-    pub const ALL: &[Format] = &[Self::V14, Self::V15, Self::V16, Self::V17, Self::V18, Self::V19];
+    pub const ALL: &[Format] = &[Self::V14, Self::V15, Self::V16, Self::V17, Self::V18, Self::V19, Self::V20];
     /// The oldest format that is read. It never changes.
     pub const OLDEST: Format = Self::V14;
     /// The format of the previous release, from which a rolling upgrade starts. Not a gate.
@@ -50,7 +52,7 @@ impl Format {
         self.0
     }
 
-    /// Whether the rules of format 14 apply. New code compares with a named gate instead.
+    /// Whether the rules of format 14 apply.
     pub fn is_former(self) -> bool {
         self < Self::V15
     }

@@ -46,10 +46,22 @@ pub(crate) const fn planted(_: Bug) -> bool {
     false
 }
 
+/// Whether a test has inverted the format or regime gate that is being asked.
+#[cfg(not(feature = "planted"))]
+#[inline]
+pub(crate) const fn is_gate_inverted() -> bool {
+    false
+}
+
+#[cfg(feature = "planted")]
+pub(crate) mod gates;
+
 #[cfg(feature = "planted")]
 pub use garden::plant;
 #[cfg(feature = "planted")]
 pub(crate) use garden::planted;
+#[cfg(feature = "planted")]
+pub(crate) use gates::is_gate_inverted;
 
 #[cfg(feature = "planted")]
 mod garden {

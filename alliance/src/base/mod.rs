@@ -4,6 +4,7 @@ pub(crate) mod declare;
 pub mod digest;
 pub mod encoding;
 pub mod family;
+pub(crate) mod features;
 pub mod format;
 pub mod id;
 pub mod injected;

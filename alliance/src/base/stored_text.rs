@@ -2,6 +2,7 @@
 //!
 //! From format 17, the id and arguments of a text are stored. Types of earlier formats also keep their English field.
 
+use crate::base::features::Feature;
 use crate::base::format::Format;
 use millpool_messages::Message;
 
@@ -11,7 +12,7 @@ const SIZE_MAX: usize = 2048;
 /// What `format` stores of a message besides its English text.
 pub(crate) fn typed(format: Format, message: Option<&Message>) -> Option<Message> {
     let is_stored = |message: &&Message| {
-        format >= Format::V17 && message.id() != "verbatim" && message.size() <= SIZE_MAX
+        format.has(Feature::TypedMessages) && message.id() != "verbatim" && message.size() <= SIZE_MAX
     };
     message.filter(is_stored).map(Message::bare)
 }

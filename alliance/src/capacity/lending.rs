@@ -1,6 +1,6 @@
 //! Registry commands: members, plants, machines, offers and the policy.
 
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId, MemberId, OfferId, PlantId};
 use crate::base::refusal::{Reason, Refusal, text, within};
 use crate::base::table::Table;
@@ -71,7 +71,7 @@ impl State {
                     ),
                 ));
             }
-        } else if self.format >= Format::V15 {
+        } else if self.has(Feature::RegistryLimits) {
             let others = self.plants().values().filter(|other| other.member == plant.member).count();
             within("plants of the member (count)", others as i64, 0, PLANTS_MAX - 1)?;
         }
@@ -92,10 +92,10 @@ impl State {
     ) -> Result<Reply, Refusal> {
         machine.check()?;
         if machine.setup_families.is_empty() {
-            self.require_format(Format::V16, "a machine without setup families")?;
+            self.require(Feature::FlexibleSetups, "a machine without setup families")?;
         }
         if machine.setup_rate_fen_per_hour % 60 != 0 {
-            self.require_format(Format::V16, "a setup rate that is not a multiple of 60 fen")?;
+            self.require(Feature::FlexibleSetups, "a setup rate that is not a multiple of 60 fen")?;
         }
         self.owns_plant(caller, &machine.plant, "machine.plant_id", &machine.plant)?;
         self.classify(&mut machine)?;
@@ -106,7 +106,7 @@ impl State {
         expect("machine", id.as_str(), old.as_ref().map(|s| s.machine.revision), expected)?;
         let machine = Arc::new(machine);
         let Some(old) = old else {
-            if self.format >= Format::V15 {
+            if self.has(Feature::RegistryLimits) {
                 self.check_machines(&machine.plant)?;
             }
             self.add_station(machine.clone());
@@ -287,7 +287,7 @@ impl State {
         let station = self.station(&offer.machine)?;
         self.owns_plant(caller, &station.machine.plant, "offer.machine_id", &offer.machine)?;
         let is_for_own_orders =
-            self.format >= Format::V19 && overtime.is_some_and(|terms| terms.for_own_orders);
+            self.has(Feature::OwnShopModel) && overtime.is_some_and(|terms| terms.for_own_orders);
         if station.machine.has_only_a_name() && !is_for_own_orders {
             let accepted = msg!(
                 "accepted-described-machine",
@@ -393,7 +393,7 @@ impl State {
             .filter(counts)
             .cloned()
             .partition(|offer| self.overtime_terms(&offer.id).is_some());
-        let (lent, notices) = if self.format >= Format::V16 {
+        let (lent, notices) = if self.has(Feature::PlantCalendars) {
             let blocks = self.stations().get(machine).into_iter().flat_map(|s| s.blocks.iter());
             (offer::joined(&offers).without(blocks.map(|block| block.window)), notice::of_offers(&offers))
         } else {
@@ -436,13 +436,13 @@ impl State {
     pub(crate) fn put_policy(&mut self, mut policy: Policy, expected: u64) -> Result<Reply, Refusal> {
         policy.check()?;
         if policy.commercial != Default::default() {
-            self.require_format(Format::V16, "policy.commercial")?;
+            self.require(Feature::Ledger, "policy.commercial")?;
         }
         if policy.operators_need_totp {
-            self.require_format(Format::V17, "policy.operators_need_totp")?;
+            self.require(Feature::CompanyAccess, "policy.operators_need_totp")?;
         }
         if policy.fulfilment.is_some() {
-            self.require_format(Format::V17, "policy.fulfilment")?;
+            self.require(Feature::Fulfilment, "policy.fulfilment")?;
         }
         if self.policy.revision != expected {
             return Err(mismatch("policy", self.policy.revision, expected));

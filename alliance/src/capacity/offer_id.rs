@@ -3,7 +3,7 @@
 //! An offer is stored under the id that it was given, or under MACHINE/ID if another member's offer has that id. Callers
 //! never see which: they use the plain id, and MACHINE/ID where it would name more than one of the offers that they see.
 
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{MachineId, MemberId, OfferId};
 use crate::base::refusal::{Reason, Refusal};
 use crate::capacity::offer::Offer;
@@ -36,7 +36,7 @@ impl OfferId {
 impl State {
     /// The offer that a caller means by `id`, among those that it may change. O(offers).
     pub fn find_offer(&self, caller: &Caller, id: &OfferId) -> Result<&Arc<Offer>, Refusal> {
-        if self.format < Format::V16 {
+        if !self.has(Feature::OfferIdsByMember) {
             return self.offers().get(id).ok_or_else(|| Refusal::unknown("offer_id", id));
         }
         let is_plain = id.plain() == id.as_str();
@@ -67,7 +67,7 @@ impl State {
     pub(crate) fn offer_key(&self, offer: &Offer) -> Result<OfferId, Refusal> {
         let used = |accepted| Err(Refusal::of_field(Reason::AlreadyExists, "offer.id", &offer.id, accepted));
         let is_taken = self.offers().get(&offer.id).is_some();
-        if self.format < Format::V16 {
+        if !self.has(Feature::OfferIdsByMember) {
             return if is_taken {
                 used(msg!("accepted-new-offer-id", "an id that no offer has"))
             } else {

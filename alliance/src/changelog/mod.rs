@@ -3,7 +3,7 @@
 
 mod facts;
 
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId, PlantId, PrincipalId};
 use crate::base::stored_text::dashed;
 use crate::base::table::Table;
@@ -96,7 +96,7 @@ impl State {
     /// Logs what an entry has changed, as far as it has no record of its own kind.
     pub(crate) fn log_changes(&mut self, entry: &Entry) {
         // A booking is logged as its promise.
-        if self.format < Format::V17 || matches!(entry.command, Command::Book { .. }) {
+        if !self.has(Feature::ChangeLog) || matches!(entry.command, Command::Book { .. }) {
             return;
         }
         let mut records = Records::default();

@@ -1,7 +1,7 @@
 //! Storing and deleting documents. The service decides who may.
 
 use super::{DOCUMENT_BYTES_MAX, Document, DocumentKey};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::refusal::{Refusal, text, within};
 use crate::base::table::Table;
 use crate::command::Reply;
@@ -20,18 +20,18 @@ impl State {
     }
 
     pub(crate) fn put_document(&mut self, document: Document) -> Result<Reply, Refusal> {
-        self.require_format(Format::V17, "a saved mapping or an order list")?;
+        self.require(Feature::Documents, "a saved mapping or an order list")?;
         let key = &document.key;
         if key.kind == super::DocumentKind::Extension {
             return Err(Refusal::unknown("document.kind", "extension"));
         }
         let is_quotation = key.kind == super::DocumentKind::Quotation;
         if is_quotation {
-            self.require_format(Format::V18, "a quotation")?;
+            self.require(Feature::Quotations, "a quotation")?;
         }
         let is_purchase = key.kind == super::DocumentKind::Purchase;
         if is_purchase {
-            self.require_format(Format::V19, "a purchase")?;
+            self.require(Feature::Purchases, "a purchase")?;
         }
         text("document.name", &key.name, 1, 64)?;
         within("document.part", key.part.into(), 0, PART_MAX)?;

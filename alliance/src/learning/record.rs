@@ -2,7 +2,7 @@
 
 use super::history::{Demand, DemandReport, MemberHours, PlanPoint, PromiseDay, ReviewCursor, StatedPromise};
 use super::tables::CURSOR;
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::base::refusal::{Refusal, within};
 use crate::command::Reply;
@@ -124,7 +124,7 @@ impl State {
 
     /// Adds the last optimisation to the plan history, which has at most one for each second.
     pub(crate) fn record_plan(&mut self) {
-        let last = self.optimisation.filter(|_| self.format >= Format::V17);
+        let last = self.optimisation.filter(|_| self.has(Feature::Histories));
         let Some(Optimisation { committed_revision, figures, moved, at }) = last else { return };
         let plans = &mut self.learning.plans;
         if plans.len() >= PLANS_MAX {
@@ -152,7 +152,7 @@ impl State {
         &mut self,
         DemandReport { cursor, refused, hours }: DemandReport,
     ) -> Result<Reply, Refusal> {
-        self.require_format(Format::V17, "a history of demand")?;
+        self.require(Feature::Histories, "a history of demand")?;
         let next = self.review_cursor().map_or(0, |cursor| cursor.reports as i64).saturating_add(1);
         within("cursor.reports", cursor.reports as i64, next, next)?;
         let tables = &mut self.learning;

@@ -1,7 +1,7 @@
 //! Filling and emptying the outbox.
 
 use super::{Cursor, NOTIFICATIONS_MAX, Notification, Topic, WEBHOOKS_MAX, Warning};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::base::refusal::{Refusal, text, within};
 use crate::base::table::Table;
@@ -40,7 +40,7 @@ impl State {
     }
 
     pub(crate) fn set_webhooks(&mut self, names: &[String]) -> Result<Reply, Refusal> {
-        self.require_format(Format::V16, "a webhook")?;
+        self.require(Feature::Webhooks, "a webhook")?;
         within("webhooks", names.len() as i64, 0, WEBHOOKS_MAX as i64)?;
         let (seq, known) = (self.last_notification(), self.cursors().clone());
         for (removed, _) in known.iter().filter(|(name, _)| !names.contains(name)) {
@@ -58,7 +58,7 @@ impl State {
     }
 
     pub(crate) fn advance_cursor(&mut self, to: &Cursor) -> Result<Reply, Refusal> {
-        self.require_format(Format::V16, "a webhook")?;
+        self.require(Feature::Webhooks, "a webhook")?;
         let seq = to.seq.min(self.last_notification());
         let cursor = self
             .notifications
@@ -71,7 +71,7 @@ impl State {
     }
 
     pub(crate) fn warn(&mut self, bookings: &[BookingId]) -> Result<Reply, Refusal> {
-        self.require_format(Format::V16, "a webhook")?;
+        self.require(Feature::Webhooks, "a webhook")?;
         for booking in bookings.iter().map(|id| id.whole()) {
             if !self.cursors().is_empty()
                 && self.needs_warning(&booking, self.now)

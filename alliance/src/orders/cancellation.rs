@@ -4,7 +4,7 @@
 //! write up its day in the evening; and one that is cut off makes what is on its list, whatever is cancelled meanwhile. What it
 //! has made it is to be paid for. An operator may cancel all that, and what is in hand, too, as where a plant has left for good.
 
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId};
 use crate::base::refusal::{Reason, Refusal, text};
 use crate::base::window::ceil_tick;
@@ -64,7 +64,7 @@ impl State {
         }
         self.end_what_is_in_work(id);
         self.release(id, Status::Cancelled);
-        if self.format >= Format::V17 {
+        if self.has(Feature::IdleAfterCancelling) {
             booking.in_work().try_for_each(|(machine, _)| self.derive_state(machine))?;
         }
         Ok(())
@@ -102,7 +102,7 @@ impl State {
         if in_work.is_empty() {
             return;
         }
-        let (until, is_forgotten) = (ceil_tick(self.now), self.format < Format::V15);
+        let (until, is_forgotten) = (ceil_tick(self.now), !self.has(Feature::CancelledWorkKept));
         let mut booking = Booking::clone(&was);
         for (_, operation, heard) in &in_work {
             let step = &mut booking.steps[*operation as usize];

@@ -1,5 +1,6 @@
 //! Order details: drawings, contact and delivery address.
 
+use crate::base::features::Feature;
 use crate::base::format::Format;
 use crate::base::refusal::{Reason, Refusal, text, within};
 use crate::orders::nc_program::{self, is_program_name};
@@ -79,7 +80,7 @@ pub struct Drawing {
 impl Details {
     /// Refuses details that break a limit.
     pub fn check(&self) -> Result<(), Refusal> {
-        self.check_in(Format::V18)
+        self.check_in(Format::NEWEST)
     }
 
     /// The same with the file types of `format`.
@@ -123,14 +124,14 @@ pub fn file_of_format_18(name: &str) -> Option<&'static str> {
 
 /// Refuses a name that is a path, has an unsupported ending, or could be displayed with another ending than it has.
 pub fn check_drawing_name(field: &str, name: &str) -> Result<(), Refusal> {
-    check_drawing_name_in(Format::V18, field, name)
+    check_drawing_name_in(Format::NEWEST, field, name)
 }
 
 /// The same with the file types of `format`.
 pub(crate) fn check_drawing_name_in(format: Format, field: &str, name: &str) -> Result<(), Refusal> {
     text(field, name, 1, 150)?;
     let is_forbidden = |c| matches!(c, '/' | '\\' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-    let opaque: &[&str] = if format >= Format::V18 { &OPAQUE_EXTENSIONS } else { &[] };
+    let opaque: &[&str] = if format.has(Feature::CadFiles) { &OPAQUE_EXTENSIONS } else { &[] };
     let is_known = ends_in(name, &EXTENSIONS) || ends_in(name, opaque) || is_program_name(name);
     if is_known && !name.contains(is_forbidden) {
         return Ok(());

@@ -1,5 +1,6 @@
 //! Orders, routes and booking terms.
 
+use crate::base::features::Feature;
 use crate::base::format::Format;
 use crate::base::id::PlantId;
 use crate::base::refusal::{Reason, Refusal, text, within};
@@ -184,30 +185,35 @@ impl Order {
 
     /// The format that it needs and a feature that needs it; `None` if every format can store it.
     pub fn required_format(&self, now: i64) -> Option<(Format, &'static str)> {
+        self.required_feature(now).map(|(feature, what)| (feature.since(), what))
+    }
+
+    /// The newest feature that it needs, and the part of it that does.
+    pub(crate) fn required_feature(&self, now: i64) -> Option<(Feature, &'static str)> {
         if self.supplies().any() {
-            return Some((Format::V18, "order.supplies"));
+            return Some((Feature::Supplies, "order.supplies"));
         }
         let files = || self.details.iter().flat_map(|details| &details.drawings);
         if let Some(feature) = files().find_map(|file| file_of_format_18(&file.name)) {
-            return Some((Format::V18, feature));
+            return Some((Feature::CadFiles, feature));
         }
         if self.details.as_ref().is_some_and(|details| {
             !details.part.is_empty() || !details.line.is_empty() || !details.part_revision.is_empty()
         }) {
-            return Some((Format::V17, "a part number or an order line"));
+            return Some((Feature::OrderOptions, "a part number or an order line"));
         }
         if self.options.is_some() || self.diameter_mm() != 0 {
-            return Some((Format::V17, "order.options or round stock"));
+            return Some((Feature::OrderOptions, "order.options or round stock"));
         }
         if files().any(|file| nc_program::is_program_name(&file.name)) {
-            return Some((Format::V17, "an NC program"));
+            return Some((Feature::OrderOptions, "an NC program"));
         }
-        self.feature_of_format_16(now).map(|feature| (Format::V16, feature))
+        self.feature_of_format_16(now).map(|feature| (Feature::OrderDetails, feature))
     }
 
     /// Refuses an order that nobody could make at `now`, naming field, value and what is accepted.
     pub fn check(&self, now: i64) -> Result<(), Refusal> {
-        self.check_in(Format::V18, now)
+        self.check_in(Format::NEWEST, now)
     }
 
     /// The same with the file types of `format`.

@@ -1,7 +1,7 @@
 //! What overtime is on offer, and in which pieces it is sold.
 
 use super::types::{Call, Claim, LendOvertime, OvertimeTerms, Period, Supply};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{MachineId, OfferId};
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::base::rounding::div_up;
@@ -117,7 +117,7 @@ impl State {
     }
 
     pub(crate) fn lend_overtime(&mut self, caller: &Caller, lent: &LendOvertime) -> Result<Reply, Refusal> {
-        self.require_format(Format::V18, "overtime")?;
+        self.require(Feature::Overtime, "overtime")?;
         within("offer.overtime.premium_bp", lent.terms.premium_bp.into(), 0, PREMIUM_MAX_BP)?;
         let reply = self.lend(caller, lent.offer.clone(), &lent.zone, Some(lent.terms))?;
         if let Reply::Offer(offer, _) = &reply

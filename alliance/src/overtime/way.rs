@@ -2,7 +2,7 @@
 
 use super::claims::no_rescue;
 use super::types::{ApplyWay, CLAIMS_MAX, Claim};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::base::refusal::{Refusal, within};
 use crate::base::window::Window;
@@ -13,9 +13,9 @@ use crate::state::State;
 
 impl State {
     pub(crate) fn apply_way(&mut self, caller: &Caller, way: &ApplyWay) -> Result<Reply, Refusal> {
-        self.require_format(Format::V18, "overtime")?;
+        self.require(Feature::Overtime, "overtime")?;
         // Format 18 has only overtime for one lot, with nothing moved out of it.
-        let is_combined = self.format >= Format::V19;
+        let is_combined = self.has(Feature::CombinedOvertime);
         within("option.overtime (count)", way.claims.len() as i64, (!is_combined).into(), CLAIMS_MAX as i64)?;
 
         match (&way.command, way.rescued) {
@@ -87,12 +87,12 @@ impl State {
         figures: PlanFigures,
     ) -> Result<Reply, Refusal> {
         let mut leaving = operations_of(moves);
-        leaving.retain(|(lot, _)| self.format >= Format::V19 && *lot != id);
+        leaving.retain(|(lot, _)| self.has(Feature::CombinedOvertime) && *lot != id);
         let is_paid_by_others = self.open_for_rescue(id, &way.claims, &leaving)?;
 
         let mut lots = vec![id];
         if !way.sub_lots.is_empty() {
-            self.require_format(Format::V19, "splitting a displaced lot")?;
+            self.require(Feature::CombinedOvertime, "splitting a displaced lot")?;
             lots.extend(self.on_lot_dividing(id, &way.sub_lots, moves)?);
         }
         let reply = self.commit_plan(PlanKind::Repair, self.revision, moves, figures)?;

@@ -8,7 +8,7 @@ use super::plan::{HORIZON_S, Held, Outlook, Plan, Stage, Task, held_time};
 use super::rows;
 use super::setups::Setup;
 use super::timing::Timing;
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId, MemberId};
 use crate::base::rounding::div_up;
 use crate::base::table::Table;
@@ -147,7 +147,8 @@ impl State {
                 .map(Arc::as_ref)
                 .filter(|it| self.owner_of_station(it) == Some(&book.member))
         };
-        let assuming = book.sites.iter().filter(|site| !site.reports_progress && self.format >= Format::V19);
+        let assuming =
+            book.sites.iter().filter(|site| !site.reports_progress && self.has(Feature::OwnAssumedProgress));
 
         Fleet {
             assuming: assuming.map(|site| &site.plant).collect(),

@@ -1,7 +1,7 @@
 //! Rules for storing people and buyers, and lookups by session and invitation.
 
 use super::{APPLICATIONS_MAX, Buyer, Credential, PEOPLE_MAX, Person, SESSIONS_MAX, login};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{MemberId, PrincipalId};
 use crate::base::limits::REQUEST_ID_LENGTH_MAX;
 use crate::base::refusal::{Reason, Refusal, text, within};
@@ -60,7 +60,7 @@ impl State {
 
     /// Creates or replaces a person, and creates their buyer company if it does not exist.
     pub(crate) fn put_person(&mut self, mut person: Person) -> Result<Reply, Refusal> {
-        self.require_format(Format::V16, "signing in")?;
+        self.require(Feature::People, "signing in")?;
         self.check_person(&person)?;
         self.check_replaces(&person)?;
         if let Some(id) = person.company.clone() {
@@ -140,7 +140,7 @@ impl State {
     }
 
     pub(crate) fn put_buyer(&mut self, buyer: Buyer) -> Result<Reply, Refusal> {
-        self.require_format(Format::V16, "a buyer company")?;
+        self.require(Feature::People, "a buyer company")?;
         text("buyer.name", &buyer.name, 1, 100)?;
         self.people.buyers.put(buyer.id.clone(), Arc::new(buyer));
         Ok(Reply::Stored)

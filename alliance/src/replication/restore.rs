@@ -1,5 +1,6 @@
 //! Rules for restoring a state.
 
+use crate::base::features::Feature;
 use crate::base::format::Format;
 use crate::base::restoration::*;
 use crate::ledger::Body;
@@ -24,7 +25,7 @@ impl State {
             reason: reason.to_owned(),
         };
         self.restorations.push(restoration.clone());
-        let had_ledger = self.format >= Format::V16;
+        let had_ledger = self.has(Feature::Ledger);
         let too_many = self.restorations.len().saturating_sub(RESTORATIONS_MAX);
         self.restorations.drain(..too_many);
         self.revision = revision_restored(self.revision, at);

@@ -1,5 +1,6 @@
 //! Format gates, and raising the format.
 
+use crate::base::features::Feature;
 use crate::base::format::Format;
 use crate::base::refusal::{Reason, Refusal};
 use crate::command::Reply;
@@ -20,16 +21,21 @@ impl State {
         let from = self.format;
         (self.format, self.format_since) = (to, self.revision);
         self.resolve_materials();
-        if from < Format::V16 && to >= Format::V16 {
+
+        let is_new = |feature| to.has(feature) && !from.has(feature);
+        if is_new(Feature::PlantCalendars) {
             self.separate_notices();
+        }
+        if is_new(Feature::Ledger) {
             self.begin_ledger();
         }
-        if from < Format::V17 {
+        if is_new(Feature::CompanyAccess) {
             self.suspend_revoked();
         }
-        if from < Format::V19 && to >= Format::V19 {
+        if is_new(Feature::OwnAssumedProgress) {
             self.repair_own_plans();
         }
+
         Ok(Reply::Done)
     }
 }

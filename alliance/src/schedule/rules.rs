@@ -6,6 +6,7 @@
 //! for its price: no move makes it dearer than promised, or than it is where it stands. Rates and the tariff may rise
 //! meanwhile; the buyer pays what was promised at most.
 
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId, PrincipalId};
 use crate::base::injected::{Bug, planted};
 use crate::base::refusal::{Reason, Refusal, within};
@@ -92,8 +93,8 @@ impl State {
                 return Err(Refusal::unknown("order.options.material_plant_id", plant));
             }
         }
-        match order.required_format(self.now) {
-            Some((format, feature)) => self.require_format(format, feature),
+        match order.required_feature(self.now) {
+            Some((feature, what)) => self.require(feature, what),
             None => Ok(()),
         }
     }
@@ -280,7 +281,7 @@ impl State {
 
     /// Commits a repair that has timed whole queues.
     pub(crate) fn commit_queues(&mut self, base_revision: u64, moves: &[Move]) -> Result<Reply, Refusal> {
-        self.require_format(crate::base::format::Format::V19, "a repair of queues")?;
+        self.require(Feature::FloorTracking, "a repair of queues")?;
         for advance in moves {
             self.note_advance(advance);
         }

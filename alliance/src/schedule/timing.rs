@@ -1,6 +1,6 @@
 //! The policy's times: trips, promises, the freeze period and the lead time.
 
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::MachineId;
 use crate::orders::order::{Objective, Order, Terms};
 use crate::orders::price::{self, Trip};
@@ -12,7 +12,7 @@ impl State {
     /// tell where the pieces are.
     #[doc(hidden)]
     pub fn follows_floor(&self) -> bool {
-        self.format >= Format::V19 && self.policy.fulfilment.is_some()
+        self.has(Feature::FloorTracking) && self.policy.fulfilment.is_some()
     }
 
     /// The trip of a part from one machine to another.

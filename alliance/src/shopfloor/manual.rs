@@ -1,6 +1,6 @@
 //! Manual reports: a person says what has just happened, in place of an agent.
 
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::MachineId;
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::command::{Caller, Event, Happening, Reply};
@@ -26,7 +26,7 @@ impl State {
         Event { at, machine, mut what, .. }: Event,
         is_confirmed: bool,
     ) -> Result<Reply, Refusal> {
-        self.require_format(Format::V16, "a manual report")?;
+        self.require(Feature::ManualReports, "a manual report")?;
         let plant = self.station(&machine)?.machine.plant.clone();
         self.owns_plant(caller, &plant, "machine_id", &machine)?;
         if what.is_of_own_order() {

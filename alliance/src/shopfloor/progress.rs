@@ -1,5 +1,6 @@
 //! Progress reports from plants. A report is a fact, so the plan adapts to it ([`crate::rescheduling`]).
 
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId, PlantId};
 use crate::base::injected::{Bug, planted};
 use crate::base::refusal::{Reason, Refusal, text};
@@ -79,10 +80,10 @@ impl State {
             ));
         }
         if events.iter().any(|event| event.what.booking().is_some_and(|id| id.lot() > 0)) {
-            self.require_format(crate::base::format::Format::V16, "a report on a sub-lot")?;
+            self.require(Feature::SubLots, "a report on a sub-lot")?;
         }
         if events.iter().any(|event| event.what.is_of_own_order()) {
-            self.require_format(crate::base::format::Format::V18, "own work")?;
+            self.require(Feature::OwnWork, "own work")?;
         }
         let mut agent = Agent::clone(known);
         let mut refused = Vec::new();
@@ -366,7 +367,7 @@ impl State {
     /// Puts what is in hand on the machine's line; what was in hand before it has ended by then.
     pub(crate) fn occupy(&mut self, machine: &MachineId, occupation: Occupation) {
         // Starts are rounded to a tick, so within one tick the order of the reports decides.
-        let ends_ties = self.format >= crate::base::format::Format::V19;
+        let ends_ties = self.has(Feature::StartsWithinTick);
         self.edit_station(machine, |station| {
             for other in &mut station.line {
                 let is_tie = ends_ties && other.phase == Phase::Running && other.start == occupation.start;

@@ -1,7 +1,7 @@
 //! Storing price lists, and checking an order's choice of supplies.
 
 use super::types::{PlantPrices, PriceList, SupplyRate};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::PlantId;
 use crate::base::refusal::{Reason, Refusal, text, within};
 use crate::capacity::catalogue;
@@ -62,7 +62,7 @@ impl State {
     }
 
     pub(crate) fn put_prices(&mut self, caller: &Caller, prices: &PlantPrices) -> Result<Reply, Refusal> {
-        self.require_format(Format::V18, "a price list")?;
+        self.require(Feature::Supplies, "a price list")?;
         let list = self.checked_prices(caller, prices)?;
         self.store_prices(prices.plant.clone(), PriceList { revision: self.revision, ..list });
         // Work without a place may have a plant now.

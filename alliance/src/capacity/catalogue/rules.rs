@@ -1,7 +1,7 @@
 //! The catalogue in the state machine: editing it, and keeping machines' material ids current.
 
 use super::{Catalogue, Item, LINEAGE_MAX, closest};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::refusal::{Obstacle, Reason, Refusal, within};
 use crate::capacity::registry::{Machine, MachineClass};
 use crate::command::Reply;
@@ -20,7 +20,7 @@ impl State {
 
     /// [`Catalogue::material_ids`]; none before format 16, where materials match by their exact text.
     pub fn material_ids(&self, material: &str) -> Vec<String> {
-        if self.format >= Format::V16 { self.catalogue().material_ids(material) } else { Vec::new() }
+        if self.has(Feature::Catalogue) { self.catalogue().material_ids(material) } else { Vec::new() }
     }
 
     /// [`eligibility::obstacles`] among all machines, with suggestions for names that may be misspelt.
@@ -56,7 +56,7 @@ impl State {
     /// Refuses material ids that the format cannot store.
     pub(crate) fn check_material_ids(&self, order: &Order) -> Result<(), Refusal> {
         if !order.material_ids.is_empty() {
-            self.require_format(Format::V16, "order.material_ids")?;
+            self.require(Feature::Catalogue, "order.material_ids")?;
         }
         within("order.material_ids (count)", order.material_count() as i64, 0, LINEAGE_MAX as i64)
     }
@@ -64,10 +64,10 @@ impl State {
     /// Checks the class of a machine that is being registered, and fills in its material ids.
     pub(crate) fn classify(&self, machine: &mut Machine) -> Result<(), Refusal> {
         if let MachineClass::Other(id) = machine.class {
-            self.require_format(Format::V16, &format!("the machine class {id}"))?;
+            self.require(Feature::Catalogue, &format!("the machine class {id}"))?;
             machine.class = self.catalogue().class("machine.class_name", id)?;
         }
-        machine.material_ids = match self.format >= Format::V16 {
+        machine.material_ids = match self.has(Feature::Catalogue) {
             true => self.catalogue().listed_ids(&machine.materials),
             false => BTreeSet::new(),
         };
@@ -76,7 +76,7 @@ impl State {
 
     /// Resolves every machine's materials again. A machine keeps its revision: its owner has changed nothing.
     pub(crate) fn resolve_materials(&mut self) {
-        if self.format < Format::V16 {
+        if !self.has(Feature::Catalogue) {
             return;
         }
         let machines: Vec<Arc<Machine>> = self.stations().values().map(|s| s.machine.clone()).collect();
@@ -92,7 +92,7 @@ impl State {
     }
 
     pub(crate) fn put_catalogue(&mut self, catalogue: &Catalogue, expected: u64) -> Result<Reply, Refusal> {
-        self.require_format(Format::V16, "editing the catalogue")?;
+        self.require(Feature::Catalogue, "editing the catalogue")?;
         catalogue.check()?;
         if self.catalogue().revision != expected {
             return Err(crate::capacity::lending::mismatch("catalogue", self.catalogue().revision, expected));

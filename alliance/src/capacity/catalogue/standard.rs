@@ -1,6 +1,7 @@
 //! The catalogue of an alliance that has not edited it. Each file is part of its format, and never changes after a release.
 
 use super::{Catalogue, Item, Section};
+use crate::base::features::Feature;
 use crate::base::format::Format;
 use std::sync::LazyLock;
 
@@ -16,7 +17,7 @@ impl Catalogue {
     pub(super) fn standard_in(format: Format) -> &'static Catalogue {
         static V16: LazyLock<Catalogue> = LazyLock::new(|| read(&FILES[..1]));
         static V17: LazyLock<Catalogue> = LazyLock::new(|| read(&FILES[..2]));
-        if format >= Format::V17 { &V17 } else { &V16 }
+        if format.has(Feature::LargerCatalogue) { &V17 } else { &V16 }
     }
 }
 

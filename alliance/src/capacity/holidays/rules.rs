@@ -1,7 +1,7 @@
 //! Storing holidays, and passing the alliance's on to plants and buyers.
 
 use super::{Holidays, PutHolidays, merge};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{PlantId, PrincipalId};
 use crate::base::refusal::{Reason, Refusal};
 use crate::base::window::Window;
@@ -43,7 +43,7 @@ impl State {
     }
 
     pub(crate) fn put_holidays(&mut self, caller: &Caller, command: &PutHolidays) -> Result<Reply, Refusal> {
-        self.require_format(Format::V18, "a holiday calendar of the alliance or a buyer")?;
+        self.require(Feature::Holidays, "a holiday calendar of the alliance or a buyer")?;
         let mut new = command.holidays.clone();
         let is_own = caller.role == Role::Buyer && new.buyer.as_ref() == Some(&caller.id);
         if caller.role != Role::Operator && !is_own {

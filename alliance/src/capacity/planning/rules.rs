@@ -1,7 +1,7 @@
 //! Rules for calendars, standing offers and blocked time.
 
 use super::*;
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{MachineId, PlantId};
 use crate::base::refusal::{Reason, Refusal, text, within};
 use crate::base::window::{LATEST, Window, Windows, ceil_tick, floor_tick};
@@ -63,7 +63,7 @@ impl State {
     }
 
     pub(crate) fn plan(&mut self, caller: &Caller, command: Planning) -> Result<Reply, Refusal> {
-        self.require_format(Format::V16, "a calendar, block, machine import or standing offer")?;
+        self.require(Feature::PlantCalendars, "a calendar, block, machine import or standing offer")?;
         let planned = match command {
             Planning::Lend { offer, zone } => return self.lend(caller, offer, &zone, None),
             Planning::PutCalendar { calendar, expected_revision, zone, accept_disturbance } => {

@@ -16,7 +16,7 @@ const MESSAGE_BYTES_MAX: usize = 16 << 20;
 impl Act {
     /// Refuses text and files that are missing or break a limit.
     pub fn check(&self) -> Result<(), Refusal> {
-        self.check_in(Format::V18)
+        self.check_in(Format::NEWEST)
     }
 
     fn check_in(&self, format: Format) -> Result<(), Refusal> {

@@ -1,7 +1,6 @@
 //! What an amendment or a cancellation means for jobs and for material that has left.
 
 use super::*;
-use crate::base::format::Format;
 
 impl State {
     /// Whether the buyer is asked about a counter or an unplaced lot, and so may cancel free.
@@ -34,7 +33,7 @@ impl State {
         let drawings =
             |order: &Order| order.details.as_ref().map(|it| it.drawings.clone()).unwrap_or_default();
 
-        self.format >= Format::V19 && (dates(old) != dates(new) || drawings(old) != drawings(new))
+        self.has(Feature::NewDatesAskAgain) && (dates(old) != dates(new) || drawings(old) != drawings(new))
     }
 
     pub(crate) fn note_amendment(&mut self, was: Whole<'_>, keeps_lots: bool) {

@@ -34,7 +34,7 @@ impl State {
     }
 
     fn has_feed(&self, account: &Account) -> bool {
-        self.format >= Format::V19 && matches!(account, Account::Buyer(_) | Account::Member(_))
+        self.has(Feature::EventFeeds) && matches!(account, Account::Buyer(_) | Account::Member(_))
     }
 
     fn add_to_feed(&mut self, item: FeedItem) {
@@ -123,7 +123,7 @@ impl State {
 
     /// The pass after every command: tells buyers of the changes of status that no timeline has.
     pub(crate) fn feed_status_changes(&mut self) {
-        if self.format < Format::V19 {
+        if !self.has(Feature::EventFeeds) {
             return;
         }
 

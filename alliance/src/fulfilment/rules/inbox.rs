@@ -12,7 +12,7 @@ impl State {
 
     /// Notes a traveller's new messages as unread by the other side of their job.
     pub(super) fn note_messages(&mut self, old: &Traveller, t: &Traveller) {
-        if self.format < Format::V18 {
+        if !self.has(Feature::UnreadMessages) {
             return;
         }
         if t.timeline.is_empty() {
@@ -30,7 +30,7 @@ impl State {
     }
 
     pub(crate) fn mark_read(&mut self, caller: &Caller, read: &MarkRead) -> Result<Reply, Refusal> {
-        self.require_format(Format::V18, "unread messages")?;
+        self.require(Feature::UnreadMessages, "unread messages")?;
         let party = self.traveller(read.booking).and_then(|t| self.party(caller, t));
         let party = party.ok_or_else(|| Refusal::unknown_booking(&read.booking))?;
         let own =

@@ -44,6 +44,7 @@ pub(crate) use invariants::check;
 pub use plant_record::PlantRecord;
 pub use transfers::Whereabouts;
 
+use crate::base::features::Feature;
 use crate::base::format::Format;
 use crate::base::id::{BookingId, MachineId, PlantId};
 use crate::base::refusal::{Reason, Refusal, text, within};
@@ -73,7 +74,7 @@ impl State {
     }
 
     pub(crate) fn fulfil(&mut self, caller: &Caller, command: Fulfil) -> Result<Reply, Refusal> {
-        self.require_format(Format::V17, "fulfilment")?;
+        self.require(Feature::Fulfilment, "fulfilment")?;
         match command {
             Fulfil::Act(act, layout) => match self.as_fair_act(&act) {
                 Some(act) => self.act_fairly(caller, &act)?,

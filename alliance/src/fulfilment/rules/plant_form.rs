@@ -6,7 +6,7 @@ use crate::fulfilment::reminders::{DraftPlant, SavePlant};
 
 impl State {
     pub(crate) fn save_plant(&mut self, caller: &Caller, form: &SavePlant) -> Result<Reply, Refusal> {
-        self.require_format(Format::V18, "the plant form")?;
+        self.require(Feature::PlantForm, "the plant form")?;
         let (id, member) = (&form.plant.id, &form.plant.member);
         let old = self.plants().get(id).map(|old| (old.east_m, old.north_m));
         let (east_m, north_m) = old.unwrap_or_default();

@@ -30,7 +30,7 @@ impl State {
 
     /// A slot of the caller that has not ended, with its place.
     fn extendable_slot(&self, caller: &Caller, id: &BookingId) -> Result<(&Arc<Booking>, &Place), Refusal> {
-        self.require_format(Format::V18, "extending a slot")?;
+        self.require(Feature::SlotExtensions, "extending a slot")?;
         let lot = self.owned(caller, id)?;
         let refuse = |reason, accepted| Err(Refusal::of_field(reason, "booking_id", id, accepted));
         if !lot.order.is_slot() {

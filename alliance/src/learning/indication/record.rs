@@ -2,7 +2,7 @@
 
 use super::{Blank, ConfirmedPrice, Estimate, IndicatedPart, MeasuredLot};
 use crate::base::encoding::checksum;
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, PrincipalId};
 use crate::capacity::registry::Machine;
 use crate::orders::booking::{Booking, Status};
@@ -58,7 +58,7 @@ impl State {
     pub(super) fn model_estimate(&self, order: &Order) -> Option<Estimate> {
         let details = order.details.as_ref().filter(|it| it.drawings.iter().any(is_model))?;
         let is_cut = order.route.iter().any(|operation| CUTTING_CLASSES.contains(&operation.class.name()));
-        if self.format < Format::V19 || order.is_slot() || !is_cut {
+        if !self.has(Feature::PriceIndications) || order.is_slot() || !is_cut {
             return None;
         }
 

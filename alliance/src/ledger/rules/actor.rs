@@ -1,6 +1,6 @@
 //! Who the records of an entry are attributed to.
 
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::capacity::registry::Role;
 use crate::command::{Command, Entry};
 use crate::ledger::Actor;
@@ -20,7 +20,7 @@ impl State {
 
     /// Attributes the records that follow. The alliance's own entries come from an operator, without a request.
     pub(crate) fn begin_acting(&mut self, Entry { caller, request, command, .. }: &Entry) {
-        if self.format >= Format::V17 && !matches!(command, Command::Tick) {
+        if self.has(Feature::ChangeLog) && !matches!(command, Command::Tick) {
             let is_asked = request.is_some() || caller.role != Role::Operator;
             let unnamed =
                 || Arc::new(Actor::new(caller.clone(), String::new(), String::new(), String::new()));

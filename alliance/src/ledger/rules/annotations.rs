@@ -1,6 +1,6 @@
 //! Logging the annotations that statements show.
 
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::ledger::detail::{Annotation, BilledPart, EntryDetail, Fact};
 use crate::ledger::*;
@@ -8,7 +8,7 @@ use crate::state::State;
 
 impl State {
     pub(crate) fn annotate(&mut self, annotation: Annotation) {
-        if self.format >= Format::V19 {
+        if self.has(Feature::Annotations) {
             self.log(annotation.record());
         }
     }

@@ -2,7 +2,7 @@
 
 use super::items::{gross_fen, item_of};
 use super::scrap::{last_loss, pieces_after};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId};
 use crate::base::refusal::{Reason, Refusal};
 use crate::capacity::registry::MachineClass;
@@ -64,7 +64,7 @@ impl State {
     /// Settles the bookings that this entry has changed; those above `known` are new. Refuses a higher price than the buyer has
     /// credit for.
     pub(crate) fn settle_changes(&mut self, known: u64) -> Result<(), Refusal> {
-        if self.format < Format::V16 {
+        if !self.has(Feature::Ledger) {
             return Ok(());
         }
         let mut changed: Vec<BookingId> = self.changes.bookings.keys().map(|id| id.whole()).collect();
@@ -451,7 +451,7 @@ impl State {
             pieces_good,
             pieces_scrapped: step.pieces_scrapped,
             pieces_charged: match source {
-                Source::Interrupted if self.format >= Format::V17 => pieces_good,
+                Source::Interrupted if self.has(Feature::InterruptedPieces) => pieces_good,
                 _ => pieces_after(lot, item.operation as usize) as u32,
             },
             energy_measured: energy_measured && energy_wh > 0,

@@ -1,6 +1,6 @@
 //! Credits for disputes: who pays them, their VAT, and their reversal.
 
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::base::refusal::{Reason, Refusal};
 use crate::ledger::terms::vat_fen;
@@ -38,7 +38,7 @@ impl State {
 
     /// The rate for [`Split::credit`].
     pub(super) fn credit_vat_bp(&self, item: &Item, split: Split) -> Option<u32> {
-        (self.format >= Format::V17).then(|| self.vat_bp(item.booking, split.gross_fen, split.tax_fen))
+        (self.has(Feature::ExactCreditVat)).then(|| self.vat_bp(item.booking, split.gross_fen, split.tax_fen))
     }
 
     /// Whether a charge is that of a price line, and not the bill's for metered work.
@@ -62,7 +62,8 @@ impl State {
             };
         }
 
-        let (item, follows, ledger) = (&entry.item, self.format >= Format::V17, &mut self.ledger);
+        let (item, follows, ledger) =
+            (&entry.item, self.has(Feature::DisputesTrackCharges), &mut self.ledger);
         let slot = ledger.slots.iter().find(|(_, slot)| slot.entry == entry.id).map(|(key, _)| key.clone());
         if let Some(key) = slot {
             return ledger
@@ -110,8 +111,11 @@ impl State {
         remaining_fen: i64,
     ) -> Result<u64, Refusal> {
         let mut rest = self.left_of_charge(entry, remaining_fen);
-        let most =
-            if self.format >= Format::V17 { rest.gross_fen } else { rest.gross_fen.min(remaining_fen) };
+        let most = if self.has(Feature::DisputesTrackCharges) {
+            rest.gross_fen
+        } else {
+            rest.gross_fen.min(remaining_fen)
+        };
         if fen > most {
             let accepted = msg!(
                 "accepted-remaining-charge",

@@ -1,7 +1,7 @@
 //! Credits for broken promises.
 
 use super::items::{gross_fen, item_of};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::ledger::*;
 use crate::orders::agreement::Late;
@@ -138,16 +138,16 @@ impl State {
             true => self.fair_late_credit(whole, bill),
             false => self.frozen_late_credit(whole, bill),
         };
-        let credit = match self.format >= Format::V17 {
+        let credit = match self.has(Feature::ExactCreditVat) {
             true => Split { fee_fen: 0, ..bill.charged().credit(fen, Some(terms.vat_bp)) },
             false => Split::of(fen, terms.vat_bp, 0),
         };
 
         let credit = credit + self.late_refund(bill, self.ordered_late_s(whole));
         let fen = credit.gross_fen;
-        let has_other_vat = bill
-            .late_credit
-            .is_some_and(|posted| posted.split.tax_fen != -credit.tax_fen && self.format >= Format::V17);
+        let has_other_vat = bill.late_credit.is_some_and(|posted| {
+            posted.split.tax_fen != -credit.tax_fen && self.has(Feature::ExactCreditVat)
+        });
         if has_other_vat || -fen != gross_fen(bill.late_credit).unwrap_or(0) {
             let item = Item {
                 late_s: late_s.max(1),

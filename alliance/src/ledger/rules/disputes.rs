@@ -1,7 +1,7 @@
 //! Disputes: the member's answer, the ruling, and their protection from corrections.
 
 use super::explained;
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::capacity::registry::Role;
@@ -30,7 +30,7 @@ impl State {
         let any_plant = || self.plants().values().find(|plant| Some(&plant.member) == item.member.as_ref());
         let plant = station.map(|station| &station.machine.plant).or_else(|| Some(&any_plant()?.id));
 
-        self.answer_by(plant.filter(|_| self.format >= Format::V19 && dispute.account.is_buyer()))
+        self.answer_by(plant.filter(|_| self.has(Feature::PlantHearingHours) && dispute.account.is_buyer()))
     }
 
     pub(crate) fn open_dispute(
@@ -67,7 +67,7 @@ impl State {
     /// Stores a dispute, and notifies those of its parties and the operators who did not make the change.
     fn update_dispute(&mut self, dispute: &Dispute, hearing: Hearing, summary: &Message, text: &str) {
         self.ledger.put_dispute(Arc::new(dispute.clone()));
-        if self.format < Format::V17 {
+        if !self.has(Feature::Accounting) {
             return;
         }
         self.ledger.accounting.put_hearing(hearing);

@@ -1,7 +1,7 @@
 //! Metering: the chargeable setup and run time of an operation, from its reports and its machine's states.
 
 use super::explained;
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId};
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::base::window::{TICK_S, Window};
@@ -119,7 +119,8 @@ impl State {
         let outage =
             Window::new(if work.down_since == 0 { until } else { work.down_since.min(until) }, until);
         let account = lot.steps[k].place.as_ref().and_then(|place| self.accounts().get(&place.machine));
-        let pausing = account.filter(|_| self.format >= Format::V18 && lot.order.route[k].splittable);
+        let pausing =
+            account.filter(|_| self.has(Feature::OutagesInOpenTime) && lot.order.route[k].splittable);
         let pairs = pausing.into_iter().flat_map(|account| account.lent.windows(2));
         outage.length()
             - pairs.map(|pair| overlap_s(Window::new(pair[0].end, pair[1].start), outage)).sum::<i64>()

@@ -29,7 +29,7 @@ pub use auditor::Auditor;
 pub(crate) use auditor::check;
 
 use super::{AccountingCommand, Billing, Ledger, SigningKey};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::refusal::{Reason, Refusal, text, within};
 use crate::command::{Caller, Reply};
 use crate::state::State;
@@ -53,7 +53,7 @@ impl State {
     }
 
     pub(crate) fn bill(&mut self, caller: &Caller, command: Billing) -> Result<Reply, Refusal> {
-        self.require_format(Format::V16, "billing")?;
+        self.require(Feature::Ledger, "billing")?;
         match command {
             Billing::SetKey(_) if self.ledger.head.key.is_some() => {
                 return Err(Refusal::new(
@@ -77,7 +77,7 @@ impl State {
     }
 
     fn keep_accounts(&mut self, caller: &Caller, command: AccountingCommand) -> Result<Reply, Refusal> {
-        self.require_format(Format::V17, "accounting")?;
+        self.require(Feature::Accounting, "accounting")?;
         match command {
             AccountingCommand::PayOn(dated) => {
                 self.check_value_date(&dated.value_date)?;

@@ -1,7 +1,7 @@
 //! Appending records, and sealing them into segments.
 
 use crate::base::encoding::checksum;
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::ledger::*;
 use crate::shopfloor::remote::Session;
 use crate::state::State;
@@ -22,7 +22,7 @@ impl State {
 
     /// Appends a record to the audit log.
     pub(crate) fn log(&mut self, body: Body) {
-        if self.format < Format::V16 {
+        if !self.has(Feature::Ledger) {
             return;
         }
         let (month, ledger) = (self.open_month(), &mut self.ledger);

@@ -1,6 +1,6 @@
 //! What is to be paid and when: set-offs, due dates, value dates and overdue amounts.
 
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::refusal::{Reason, Refusal};
 use crate::capacity::calendar::{format_day, parse_day};
 use crate::ledger::*;
@@ -74,7 +74,7 @@ impl State {
 
     /// Fixes the due date of a month that was just closed, and posts its set-offs in the open one.
     pub(super) fn fix_payments(&mut self, month: Month) {
-        if self.format < Format::V17 {
+        if !self.has(Feature::Accounting) {
             return;
         }
         let buyers = self.ledger.all_totals(month).map(|totals| totals.account).filter(Account::is_buyer);

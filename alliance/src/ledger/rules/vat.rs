@@ -1,6 +1,6 @@
 //! Members' VAT: their rates, and the entries that closing a month posts.
 
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::MemberId;
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::command::{Caller, Reply};
@@ -24,7 +24,7 @@ impl State {
         caller: &Caller,
         command: &PutVatProfile,
     ) -> Result<Reply, Refusal> {
-        self.require_format(Format::V18, "a member's VAT rate")?;
+        self.require(Feature::MemberVat, "a member's VAT rate")?;
         let (account, vat_bp, open) = (&command.profile.account, command.vat_bp, self.open_month());
         self.put_billing_profile(caller, command.profile.clone())?;
         let Account::Member(member) = account else {
@@ -72,7 +72,7 @@ impl State {
             item.kind,
             Kind::Reversal | Kind::CancellationRefund | Kind::DisputeCredit | Kind::CreditReversal
         );
-        if !takes_back || item.refers_to == 0 || self.format < Format::V18 {
+        if !takes_back || item.refers_to == 0 || !self.has(Feature::MemberVat) {
             return;
         }
         let Some(period) = self.ledger.periods.values().rfind(|period| period.first < item.refers_to) else {

@@ -1,7 +1,7 @@
 //! Recording agreements, and what they mean for an amendment.
 
 use super::{Agreement, Line, LineKind, Sheet};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId};
 use crate::base::refusal::Refusal;
 use crate::command::Command;
@@ -69,7 +69,7 @@ impl State {
     /// Whether a new booking gets price lines.
     #[doc(hidden)]
     pub fn prices_by_lines(&self) -> bool {
-        self.format >= Format::V19 && self.policy.fulfilment.is_some() && self.ask_has_fair_outcomes()
+        self.has(Feature::Agreements) && self.policy.fulfilment.is_some() && self.ask_has_fair_outcomes()
     }
 
     /// The only function that changes an agreement's terms.
@@ -107,7 +107,7 @@ impl State {
     pub(crate) fn open_agreement(&mut self, command: &Command) {
         if let Command::Book { order, terms, .. }
         | Command::Arrange { change: Change::Book { order, terms, .. }, .. } = command
-            && self.format >= Format::V19
+            && self.has(Feature::Agreements)
         {
             let sheet = self.prices_by_lines().then(Arc::default);
             let opened =
@@ -180,7 +180,7 @@ impl State {
     pub fn for_replacing(&self, whole: Whole<'_>, order: &Order) -> Result<State, Refusal> {
         let id = whole.first.id;
         let mut state = self.at_agreed_rates(whole, order).unwrap_or_else(|| self.clone());
-        if self.format >= Format::V19 {
+        if self.has(Feature::CombinedOvertime) {
             state.drop_loose_calls(id);
         }
 

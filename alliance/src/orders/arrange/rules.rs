@@ -1,7 +1,7 @@
 //! Rules for sub-lots, rush orders, amendments and remakes.
 
 use super::*;
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId, PrincipalId};
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::base::window::Window;
@@ -36,7 +36,7 @@ impl State {
         change: &Change,
         layout: &Layout,
     ) -> Result<Reply, Refusal> {
-        self.require_format(Format::V16, "splitting, moving or amending work")?;
+        self.require(Feature::SubLots, "splitting, moving or amending work")?;
         self.arrange_after(&self.clone(), caller, change, layout)
     }
 
@@ -63,7 +63,9 @@ impl State {
                 let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(booking))?;
                 self.check_order(order)?;
                 within("fee_max_fen", *fee_max_fen, 0, i64::MAX)?;
-                if self.format >= Format::V17 && (1..whole.first.revision).contains(&layout.base_revision) {
+                if self.has(Feature::AmendmentConflicts)
+                    && (1..whole.first.revision).contains(&layout.base_revision)
+                {
                     return Err(conflict(msg!(
                         "amendment-overtaken",
                         "the booking changed while it was being amended; try again"

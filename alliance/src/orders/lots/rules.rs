@@ -1,7 +1,7 @@
 //! Lookups of a booking's lots.
 
 use super::*;
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::base::refusal::Refusal;
 use crate::command::{Caller, Reply};
@@ -34,7 +34,7 @@ impl State {
     }
 
     pub(crate) fn accept_short(&mut self, caller: &Caller, id: &BookingId) -> Result<Reply, Refusal> {
-        self.require_format(Format::V16, "accepting a short delivery")?;
+        self.require(Feature::SubLots, "accepting a short delivery")?;
         let lots = self.lots_for(caller, id)?;
         let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(id))?;
         whole.shortfall()?;

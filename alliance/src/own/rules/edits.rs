@@ -1,7 +1,7 @@
 //! A member's edit: its settings and orders, the pool work that makes room, and the new sequence. All of it applies, or nothing.
 
 use super::orders::Editor;
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::MemberId;
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::base::window::{LATEST, Window, floor_tick};
@@ -85,7 +85,7 @@ impl State {
     }
 
     pub(crate) fn edit_own_work(&mut self, caller: &Caller, part: &Arc<Edit>) -> Result<Reply, Refusal> {
-        self.require_format(Format::V18, "own work")?;
+        self.require(Feature::OwnWork, "own work")?;
         let is_allowed = match caller.role {
             Role::Member => caller.id.as_str() == part.member.as_str(),
             role => role == Role::Operator && part.is_replan(),
@@ -113,7 +113,8 @@ impl State {
     }
 
     fn check_own_format(&self, edit: &Edit) -> Result<(), Refusal> {
-        self.require_format(if edit.needs_format_19() { Format::V19 } else { Format::V18 }, "own work")
+        let feature = if edit.needs_format_19() { Feature::OwnShopModel } else { Feature::OwnWork };
+        self.require(feature, "own work")
     }
 
     fn apply_own_edit(&mut self, edit: &Edit, by_member: bool) -> Result<(), Refusal> {
@@ -128,12 +129,12 @@ impl State {
             return Err(Edit::outdated());
         }
         plan.assume_progress(&book, self.now);
-        if self.format >= Format::V19 {
+        if self.has(Feature::OwnAssumedProgress) {
             self.own_timing(&book, &plan).count_work_done(&mut plan);
         }
 
         self.put_own_settings(&mut book, edit)?;
-        if by_member && self.format >= Format::V19 {
+        if by_member && self.has(Feature::OwnPlantRevisions) {
             let plants = edit.plants(&book);
             book.sites
                 .iter_mut()
@@ -156,7 +157,7 @@ impl State {
             }
 
             book.revision = self.revision;
-        } else if self.format >= Format::V19 {
+        } else if self.has(Feature::OwnReplanAlerts) {
             // The leader's replan has no preview, and the floor may have moved since it was searched.
             self.tell_member(&book, &mut plan, 0);
         }
@@ -174,7 +175,7 @@ impl State {
         let stated_at = floor_tick(edit.from - self.policy.lead_s)
             .clamp(floor_tick(self.now - PREVIEW_MAX_S), floor_tick(self.now));
         let mut editor = Editor::new(self, book, &fleet, &edit.change, stated_at, Rows::of(book, plan));
-        if self.format >= Format::V19 {
+        if self.has(Feature::OwnImportsMerge) {
             editor.rows.recall_turns();
         }
 
@@ -186,7 +187,7 @@ impl State {
         let mut rows = editor.rows;
         rows.retract_assumptions(self.now);
 
-        if self.format >= Format::V19 {
+        if self.has(Feature::OwnShopModel) {
             // A started step that must wait for its machine then takes its seat like any other.
             rows.follow_wholes(self.now);
             rows.seat(&fleet, stated_at);

@@ -6,7 +6,7 @@
 //! overtime in which other work runs, for the member who lent it. A repair of whole queues may also move frozen own work and use
 //! reserves, but makes no order late or later.
 
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MemberId};
 use crate::base::refusal::{Reason, Refusal};
 use crate::base::window::{LATEST, TICK_S, ceil_tick};
@@ -87,7 +87,7 @@ impl State {
         }
         self.follow_impacts(impacts, push)?;
 
-        if self.format >= Format::V19 {
+        if self.has(Feature::OwnPurchaseLinks) {
             for member in self.link_purchases() {
                 self.follow_events(&member, Impact::Everything);
             }
@@ -109,8 +109,8 @@ impl State {
         }
 
         for member in &members {
-            let may_push =
-                self.format >= Format::V19 && impacts.get(member).is_none_or(|it| *it == Impact::Times);
+            let may_push = self.has(Feature::OwnLocalRetiming)
+                && impacts.get(member).is_none_or(|it| *it == Impact::Times);
             if may_push && self.push_own_work(member, push).is_ok() {
                 impacts.remove(member);
             } else {
@@ -272,7 +272,7 @@ impl State {
     fn reach_of_pool_work(&self, timing: &Timing<'_>) -> Reach {
         let book = timing.book;
         let is_edited = self.own.plans.changed().any(|(member, ..)| *member == book.member);
-        if self.format < Format::V19 || timing.is_repair || is_edited {
+        if !self.has(Feature::OwnLocalRetiming) || timing.is_repair || is_edited {
             return Reach::total(timing);
         }
 

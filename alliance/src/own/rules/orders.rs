@@ -1,7 +1,7 @@
 //! Applying a change to own orders, and finishing, removing and buying them. `replacing` and `remedies` have the rest.
 
 use super::{links, of_order};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::ledger::Account;
@@ -126,7 +126,7 @@ impl<'a> Editor<'a> {
     fn finish(&mut self, at: usize) {
         let row = &mut self.rows.rows[at];
         let now = self.state.now;
-        let confirms_plan = self.state.format >= Format::V19
+        let confirms_plan = self.state.has(Feature::OwnAssumedProgress)
             && row.record.closed_at == 0
             && !row.route.iter().any(|it| it.is_open());
         if !row.is_open(now) && !confirms_plan {
@@ -141,7 +141,7 @@ impl<'a> Editor<'a> {
             if task.outside.is_away() {
                 task.outside.come_back(closed_at);
             }
-            task.is_assumed &= self.state.format < Format::V19;
+            task.is_assumed &= !self.state.has(Feature::OwnAssumedProgress);
         }
 
         let record = Arc::make_mut(&mut row.record);
@@ -190,7 +190,8 @@ impl<'a> Editor<'a> {
         let before_last = row.route.len() as i64 - 1 - i64::from(purchase.from_step);
         within("purchase.step_count", purchase.step_count.into(), 0, before_last)?;
 
-        let linked = (self.state.format >= Format::V19).then_some(Purchase { delivery_s: 0, ..purchase });
+        let linked =
+            (self.state.has(Feature::OwnPurchaseLinks)).then_some(Purchase { delivery_s: 0, ..purchase });
         if let Some(other) = row.record.purchase.filter(|other| *other != purchase && Some(*other) != linked)
         {
             return Err(already_bought(other));

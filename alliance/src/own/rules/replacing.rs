@@ -5,7 +5,7 @@ use super::orders::{Editor, already_bought, unknown_order};
 use super::progress::{Carried, Carrier, has_other_progress};
 use super::reopening;
 use crate::base::encoding::bytes_of;
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::base::refusal::{Refusal, within};
 use crate::own::book::{Purchase, Record};
@@ -30,7 +30,7 @@ impl Editor<'_> {
                 .map_err(|why| of_order(&order.reference, &format!("change.orders[{i}]"), why))?;
         }
 
-        if self.state.format >= Format::V19 {
+        if self.state.has(Feature::OwnImportsMerge) {
             self.keep_turns(&origins);
             self.stop_held_orders();
         }
@@ -49,7 +49,7 @@ impl Editor<'_> {
     }
 
     fn is_merging(&self) -> bool {
-        self.change.is_import && self.state.format >= Format::V19
+        self.change.is_import && self.state.has(Feature::OwnImportsMerge)
     }
 
     /// News of one order may be a correction in the same file.
@@ -162,7 +162,7 @@ impl Editor<'_> {
     fn checked(&self, order: &OwnOrder, old: Option<&Row>) -> Result<OwnOrder, Refusal> {
         // A finished step needs no time, and an edit does not repeat that it is finished.
         let mut stated = order.clone();
-        if let Some(old) = old.filter(|_| self.state.format >= Format::V19) {
+        if let Some(old) = old.filter(|_| self.state.has(Feature::OwnImportsMerge)) {
             for (step, k) in
                 stated.steps.iter_mut().zip(merge::matching(&order.steps, &old.record.order.steps))
             {
@@ -182,7 +182,7 @@ impl Editor<'_> {
 
     /// Keeps the planner's values in an imported order, and returns the export that the next import is compared with.
     fn merge(&self, order: &mut OwnOrder, old: Option<&Record>) -> Option<Arc<OwnOrder>> {
-        let merging = old.filter(|_| self.state.format >= Format::V19);
+        let merging = old.filter(|_| self.state.has(Feature::OwnImportsMerge));
         let Some(old) = merging.filter(|_| self.change.is_import) else {
             merge::complete(order, old.map(|old| &*old.order));
             return merging?.last_export().cloned();
@@ -214,7 +214,7 @@ impl Editor<'_> {
         }
 
         let stated = std::mem::replace(&mut order.steps, was.steps.clone());
-        for step in order.steps.iter_mut().filter(|_| self.state.format >= Format::V19) {
+        for step in order.steps.iter_mut().filter(|_| self.state.has(Feature::OwnImportsMerge)) {
             step.progress = stated.iter().find(|it| it.name == step.name).and_then(|it| it.progress.clone());
         }
         Ok(())
@@ -236,7 +236,7 @@ impl Editor<'_> {
             is_new_export,
             is_assumed: self.book.assumes_progress(&order.plant),
         };
-        if self.state.format >= Format::V19 {
+        if self.state.has(Feature::OwnImportsMerge) {
             carrier.carry(order, old)
         } else {
             carrier.carry_in_format_18(order, old)

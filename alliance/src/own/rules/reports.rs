@@ -1,7 +1,7 @@
 //! Reports on own work. They set a task's progress, and the pass after the command derives the times.
 
 use super::machines::PAST_S;
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId, MemberId, PlantId};
 use crate::base::refusal::{Reason, Refusal, within};
 use crate::base::window::{Window, ceil_tick, floor_tick};
@@ -37,12 +37,12 @@ impl State {
         event: &Event,
         is_confirmed: bool,
     ) -> Result<(), Refusal> {
-        self.require_format(Format::V18, "own work")?;
+        self.require(Feature::OwnWork, "own work")?;
         if let Some(id) = event.what.booking().filter(|_| caller.role != Role::Member) {
             return Err(Refusal::unknown_booking(&id));
         }
 
-        if self.format >= Format::V19 {
+        if self.has(Feature::OwnAssumedProgress) {
             let member = self.plant(plant)?.member.clone();
             self.assume_own_progress(&member);
         }
@@ -145,7 +145,7 @@ impl State {
             plan.tasks[t].pieces = counted.min(was.pieces + spare);
         }
         record(&mut plan.tasks[t], &event.what, at, &hours, pace);
-        plan.tasks[t].is_reported = self.format >= Format::V19;
+        plan.tasks[t].is_reported = self.has(Feature::OwnImportsMerge);
         if positions.locate(first_run).1 > 0 {
             positions.runs(first_run - 1).for_each(|earlier| note_return(&mut plan.tasks[earlier], at));
         }
@@ -162,7 +162,7 @@ impl State {
         }
 
         let rest = hours.span(plan.tasks[t].left_at, plan.tasks[t].left_s).filter(|_| is_in_hand);
-        if is_in_hand && self.format >= Format::V19 {
+        if is_in_hand && self.has(Feature::OwnAssumedProgress) {
             // The end is derived after this command. Until then, a backdated start must not look finished.
             plan.tasks[t].end = plan.tasks[t].end.max(ceil_tick(self.now + 1));
         }

@@ -2,6 +2,7 @@
 
 use super::enquiries::closed;
 use super::*;
+use crate::base::features::Feature;
 use crate::ledger::Account;
 use crate::orders::booking::Status;
 use crate::orders::eligibility::eligible;
@@ -157,7 +158,7 @@ impl State {
             })),
             ..Order::clone(&enquiry.order)
         };
-        if self.format >= Format::V19 {
+        if self.has(Feature::PlantsChooseBlanks) {
             order.size = work.size;
             order.mass_g = work.mass_g;
             Arc::make_mut(order.details.get_or_insert_default()).diameter_mm =

@@ -1,6 +1,7 @@
 //! Opening, closing and expiring enquiries.
 
 use super::*;
+use crate::base::features::Feature;
 use crate::capacity::registry::{Machine, MachineClass, Size};
 use crate::fulfilment::Alert;
 use crate::ledger::Account;
@@ -91,7 +92,7 @@ impl State {
             timed.route.push(any_operation(MachineClass::Mill));
         }
         timed.route.iter_mut().for_each(|operation| operation.run_s_per_lot = operation.run_s_per_lot.max(1));
-        if self.format >= Format::V19 {
+        if self.has(Feature::PlantsChooseBlanks) {
             timed.mass_g = timed.mass_g.max(1);
             if timed.size == Size::default() {
                 timed.size = Size { x_mm: 1, y_mm: 1, z_mm: 1 };
@@ -230,7 +231,7 @@ impl State {
     fn check_enquiry_quota(&self, buyer: &PrincipalId) -> Result<(), Refusal> {
         let account = Account::Buyer(buyer.clone());
         let own = self.enquiries_of(&account);
-        let factor = if self.format >= Format::V19 { QUOTA_FACTOR } else { 1 };
+        let factor = if self.has(Feature::Purchases) { QUOTA_FACTOR } else { 1 };
 
         let message = if !self.takes_new_work(&account) {
             msg!("enquiry-buyer-inactive", "your company can place no new orders; ask the operator")
@@ -275,7 +276,7 @@ impl State {
                 continue;
             }
 
-            let awaits_expiry = self.format >= Format::V19
+            let awaits_expiry = self.has(Feature::AnswerExpiry)
                 && self.last_expiry(&enquiry).is_some_and(|at| !has_reported_expiry(&enquiry, at));
             for asked in enquiry.plants.iter_mut().filter(|asked| asked.takes_part()) {
                 if !(self.plant_takes_new_work(&asked.plant)
@@ -320,7 +321,7 @@ impl State {
         let due = self.parts.timeouts.keys().take_while(|(at, _)| *at <= self.now).take(EXPIRED_MAX);
         let due: Vec<Enquiry> = due.filter_map(|(_, id)| Some(Enquiry::clone(self.enquiry(id)?))).collect();
         for mut enquiry in due {
-            let expiry = self.last_expiry(&enquiry).filter(|_| self.format >= Format::V19);
+            let expiry = self.last_expiry(&enquiry).filter(|_| self.has(Feature::AnswerExpiry));
             if expiry.is_some_and(|at| at <= self.now && !has_reported_expiry(&enquiry, at))
                 && !self.is_outlasted(&enquiry)
             {
@@ -424,7 +425,8 @@ impl State {
             alert.text = words.to_owned();
         };
 
-        if self.format >= Format::V19 && self.sent_with(enquiry).any(|other| is_as_far(other, enquiry, plant))
+        if self.has(Feature::Purchases)
+            && self.sent_with(enquiry).any(|other| is_as_far(other, enquiry, plant))
         {
             self.alert_programs(account, summary, fill);
         } else {

@@ -5,7 +5,7 @@ mod enquiries;
 mod fixed_offers;
 mod library;
 
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, PlantId, PrincipalId};
 use crate::base::refusal::{Reason, Refusal, text, within};
 use crate::command::Command;
@@ -35,7 +35,7 @@ impl Priced {
 
 impl State {
     pub(crate) fn change_parts(&mut self, caller: &Caller, command: PartCommand) -> Result<Reply, Refusal> {
-        self.require_format(Format::V17, "the part library or an enquiry")?;
+        self.require(Feature::PartLibrary, "the part library or an enquiry")?;
         match command {
             PartCommand::Save(order) => self.save_part(&caller.id, &order)?,
             PartCommand::Remove(name) => self.remove_part(&caller.id, &name)?,
@@ -48,7 +48,7 @@ impl State {
 
     /// Applies an answer or a counter with a fixed price.
     pub(crate) fn state_price(&mut self, caller: &Caller, priced: &Priced) -> Result<Reply, Refusal> {
-        self.require_format(Format::V19, "fen_per_piece")?;
+        self.require(Feature::FixedPrices, "fen_per_piece")?;
 
         match (priced.counter(), priced.answer()) {
             (Some(act), _) if act.action == Action::Counter => {

@@ -1,7 +1,7 @@
 //! Suspending, leaving and linking companies.
 
 use super::{CompanyStatus, Link, Membership};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MemberId, PlantId, PrincipalId};
 use crate::base::refusal::{Reason, Refusal};
 use crate::capacity::registry::{Principal, Role};
@@ -158,7 +158,8 @@ impl State {
 
     fn revocation(&self, role: Role, id: &PrincipalId) -> Option<Membership> {
         let account = Account::of(&Caller { role, id: id.clone() });
-        let account = account.filter(|account| self.format >= Format::V17 && self.knows_company(account))?;
+        let account =
+            account.filter(|account| self.has(Feature::CompanyAccess) && self.knows_company(account))?;
         Some(Membership {
             account,
             status: CompanyStatus::Suspended,

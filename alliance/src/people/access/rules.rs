@@ -1,7 +1,7 @@
 //! Changes of profiles and tokens.
 
 use super::{AccessChange, ApiToken, Issuer, Profile};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::refusal::{Reason, Refusal, text, within};
 use crate::command::{Caller, Reply};
 use crate::ledger::Account;
@@ -43,7 +43,7 @@ impl State {
     }
 
     pub(crate) fn change_access(&mut self, change: AccessChange) -> Result<Reply, Refusal> {
-        self.require_format(Format::V17, "managing a company's access")?;
+        self.require(Feature::CompanyAccess, "managing a company's access")?;
         match change {
             AccessChange::PutPerson(person, profile) => self.put_profile(*person, profile)?,
             AccessChange::RemovePerson(login, tokens) => {
@@ -139,7 +139,7 @@ impl State {
 
     /// Stores who made a token, and drops the issuers of tokens that are gone.
     pub(crate) fn note_issuer(&mut self, sha256: [u8; 32], login: Option<String>) {
-        let Some(login) = login.filter(|_| self.format >= Format::V17) else { return };
+        let Some(login) = login.filter(|_| self.has(Feature::CompanyAccess)) else { return };
         let is_gone = |hash: &[u8; 32]| {
             self.access.tokens.get(hash).is_none()
                 && self.people.tokens.get(hash).is_none()

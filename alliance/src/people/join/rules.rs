@@ -1,7 +1,7 @@
 //! Creating and using join tokens.
 
 use super::{AGENT_TOKEN_S, JoinTicket};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::PrincipalId;
 use crate::base::refusal::{Reason, Refusal};
 use crate::capacity::registry::{Principal, Role};
@@ -21,7 +21,7 @@ impl State {
     }
 
     pub(crate) fn put_join_ticket(&mut self, ticket: JoinTicket) -> Result<Reply, Refusal> {
-        self.require_format(Format::V16, "a join token")?;
+        self.require(Feature::People, "a join token")?;
         self.plant(&ticket.plant)?;
         self.note_issued(ticket.sha256);
         self.people.join_tickets.put(ticket.plant.clone(), ticket);
@@ -29,7 +29,7 @@ impl State {
     }
 
     pub(crate) fn join(&mut self, ticket: &[u8; 32], token_sha256: [u8; 32]) -> Result<Reply, Refusal> {
-        self.require_format(Format::V16, "a join token")?;
+        self.require(Feature::People, "a join token")?;
         let refuse = |why: Message| {
             let message = msg!(
                 "join-token-refused",

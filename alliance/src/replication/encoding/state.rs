@@ -3,7 +3,7 @@
 //! A new table goes under an unused tag, and encodes to nothing while it is empty.
 
 use crate::base::encoding::{Encode, Sink, TAG, Unset, assert_distinct, encode, later};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::table::Table;
 use crate::ledger::Ledger;
 use crate::replication::idempotency;
@@ -64,7 +64,7 @@ encode! {
         sink.word(8);
         ((members, plants, stations, offers), (principals, bookings, agents, answers)).encode(sink);
         ((format, restorations, sessions_given, sessions), (accounts, tallies, silences)).encode(sink);
-        if *format >= Format::V15 {
+        if format.has(Feature::FormatSinceHashed) {
             format_since.encode(sink);
         }
         tagged! { sink,

@@ -1,7 +1,7 @@
 //! Storing, finding and expiring idempotency records.
 
 use super::*;
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::injected::{Bug, planted};
 use crate::base::refusal::{Reason, Refusal};
 use crate::command::{Caller, Command, Reply, Request};
@@ -71,7 +71,7 @@ impl State {
             command,
             Command::Confirm { .. } | Command::Cancel { .. } | Command::WithdrawOffer { .. }
         );
-        let is_limited = !is_free && self.format >= Format::V15;
+        let is_limited = !is_free && self.has(Feature::IdempotencyQuota);
         let expires_at = self.now + self.policy.request_id_keep_s;
         let answer = Answer { fingerprint, revision: self.revision, expires_at, reply };
         let taken = self.idempotency.keep_answer(asked, Arc::new(answer));

@@ -1,7 +1,7 @@
 //! A count's source, from the report to the finished operation.
 
 use super::{CountSource, CountedReport, FinalCount, PendingCount, Tables};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId, PlantId};
 use crate::base::refusal::Refusal;
 use crate::command::{Event, Happening, Reply};
@@ -18,7 +18,7 @@ impl State {
     }
 
     pub(crate) fn report_counted(&mut self, report: &CountedReport) -> Result<Reply, Refusal> {
-        self.require_format(Format::V19, "count_source")?;
+        self.require(Feature::CountSources, "count_source")?;
         self.report(&report.plant, &report.outbox, &report.events, &report.sources)
     }
 
@@ -54,7 +54,7 @@ impl State {
         let Happening::Finished { booking, pieces_good, pieces_scrapped, by_hand, .. } = event.what else {
             return CountSource::Unspecified;
         };
-        if self.format < Format::V19 {
+        if !self.has(Feature::CountSources) {
             return CountSource::Unspecified;
         }
 

@@ -1,7 +1,7 @@
 //! Refusals are replicated, so that any leader can repeat those whose acknowledgement was lost.
 
 use super::RefusedReport;
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::PlantId;
 use crate::shopfloor::agent::Agent;
 use crate::state::State;
@@ -20,7 +20,7 @@ impl State {
 
     /// Stores a report's refusals, and drops those that the agent must have received.
     pub(in crate::shopfloor) fn keep_refusals(&mut self, agent: &Agent, refused: &[(u64, String)]) {
-        if self.format < Format::V19 {
+        if !self.has(Feature::StoredRefusals) {
             return;
         }
 

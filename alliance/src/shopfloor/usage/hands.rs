@@ -1,7 +1,7 @@
 //! Attribution of past machine time to operations, for reports that arrive hours late.
 
 use super::{Counted, Operation, Stretch, UsageTracker, remembered};
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::MachineId;
 use crate::orders::booking::Step;
 use crate::shopfloor::totals::{Grain, Spent};
@@ -25,7 +25,7 @@ impl State {
             step.and_then(Step::started_at).is_some_and(|began| began <= at)
         };
         let was = self.accounts().get(machine).and_then(|account| account.in_hand_at(at));
-        let was = was.filter(|was| self.format < Format::V15 || goes_on(was));
+        let was = was.filter(|was| !self.has(Feature::LateUsageReports) || goes_on(was));
         self.turn_over(machine, at, |in_hand| match in_hand {
             Some(later) if in_hand != was => Some(later),
             _ => Some(begun),

@@ -1,7 +1,7 @@
 //! Counting rules for machine time.
 
 use super::*;
-use crate::base::format::Format;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId};
 use crate::base::injected::{Bug, planted};
 use crate::base::table::Table;
@@ -105,7 +105,7 @@ impl State {
                 // Whichever machine of the plant tells of it.
                 let (machine, began, ended) = (&place.machine.clone(), *began, *ended);
                 // Where the start was never told, it is known now. Format 14 looked whether anything was in hand.
-                let was_untold = match self.format < Format::V15 {
+                let was_untold = match !self.has(Feature::LateUsageReports) {
                     true => self.accounts().get(machine).is_none_or(|account| account.in_hand.is_none()),
                     false => before.step_of(done).is_some_and(Step::is_planned),
                 };
@@ -151,8 +151,11 @@ impl State {
             self.forget_tallies(machine, grain);
         }
         let until = if planted(Bug::TimeCountedTwice) { account.until } else { at };
-        let lately =
-            if self.format < Format::V15 { Arc::default() } else { account.remembering(state, until) };
+        let lately = if !self.has(Feature::LateUsageReports) {
+            Arc::default()
+        } else {
+            account.remembering(state, until)
+        };
         let mut account = UsageTracker { until, lately, ..UsageTracker::clone(&account) };
         // What is over is looked at no more.
         let from = account.remembers_from();
@@ -241,7 +244,7 @@ impl State {
         let Progress::Running { started_at: began, pieces_good: made } = step.progress else { return };
         let ended = self.plausible(at, began);
         self.put_down(machine, lost, ended);
-        let begun = match self.format < Format::V15 {
+        let begun = match !self.has(Feature::LateUsageReports) {
             true => i64::MAX,
             false => self.pieces_in(machine, lost, ended - began).max(made.into()),
         };

@@ -10,7 +10,7 @@ impl State {
     }
 
     pub(crate) fn change_policy(&mut self, change: &PolicyChange) -> Result<Reply, Refusal> {
-        self.require_format(Format::V18, "policy.fulfilment.fair_outcomes")?;
+        self.require(Feature::FairOutcomes, "policy.fulfilment.fair_outcomes")?;
         let limit_fen = change.extension.overtime_limit_fen.into();
         within("policy.fulfilment.overtime_limit_fen", limit_fen, 0, 10_000_000)?;
         let reply = self.put_policy(change.policy.clone(), change.expected_revision)?;

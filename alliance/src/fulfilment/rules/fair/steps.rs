@@ -11,15 +11,15 @@ use crate::fulfilment::TakenStep;
 use crate::orders::arrange::Layout;
 
 impl FairAct {
-    /// The first storage format that has the step and its arguments.
-    fn format(&self) -> Format {
+    /// The feature that has the step and its arguments.
+    fn feature(&self) -> Feature {
         use FairAction::*;
 
         let is_later = matches!(self.action, ClaimDamages | BackdateSending | FinishRest | RejectParts)
             || self.fen.is_some()
             || self.sent_at != 0
             || self.wanted.is_some();
-        if is_later { Format::V19 } else { Format::V18 }
+        if is_later { Feature::Claims } else { Feature::FairOutcomes }
     }
 
     /// Refuses text and files that are missing or break a limit.
@@ -28,7 +28,7 @@ impl FairAct {
             self.action,
             FairAction::ReportLost | FairAction::Rule | FairAction::StopJob | FairAction::ClaimDamages
         );
-        check_words(Format::V18, &self.text, needs_text, &self.files, false)
+        check_words(Feature::FairOutcomes.since(), &self.text, needs_text, &self.files, false)
     }
 }
 
@@ -338,7 +338,7 @@ impl State {
     }
 
     pub(crate) fn act_fairly(&mut self, caller: &Caller, act: &FairAct) -> Result<(), Refusal> {
-        self.require_format(act.format(), "this step")?;
+        self.require(act.feature(), "this step")?;
         if act.action == FairAction::RejectParts {
             return self.reject_for_remedy(caller, act);
         }
@@ -358,7 +358,7 @@ impl State {
 
     /// Records the step behind the event at `index`, and forgets those whose events are gone.
     fn note_step(&mut self, t: &Traveller, index: usize, action: FairAction) {
-        let Some(event) = t.timeline.get(index).filter(|_| self.format >= Format::V19) else { return };
+        let Some(event) = t.timeline.get(index).filter(|_| self.has(Feature::NamedSteps)) else { return };
 
         let steps = &mut self.record_mut(t.booking).steps;
         steps.retain(|step| t.timeline.iter().any(|kept| kept.number == step.event));

@@ -283,7 +283,7 @@ impl State {
         let (new, first) = (self.bookings().get(&old.id), self.bookings().get(&t.booking));
         let home = new.map_or(t.booking, |new| new.id);
         // Withdrawn reports can leave transfers to operations that the new route lacks.
-        if let Some(first) = first.filter(|_| self.format >= Format::V19) {
+        if let Some(first) = first.filter(|_| self.has(Feature::AmendedRoutes)) {
             let sent = t.transfers.iter_mut().filter(|leg| leg.lot == old.id && leg.sent_at != 0);
             sent.filter(|leg| leg.operation() as usize >= first.steps.len())
                 .for_each(Transfer::take_off_account);
