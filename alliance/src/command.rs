@@ -18,7 +18,7 @@ use crate::orders::agreement::Priced;
 use crate::orders::arrange::{Change, Layout};
 use crate::orders::booking::Booking;
 use crate::orders::order::{Order, Terms};
-use crate::overtime::{ApplyWay, Claim, LendOvertime, OvertimeTerms};
+use crate::overtime::{Claim, LendOvertime, OvertimeTerms, PlanChange};
 use crate::own::Edit;
 use crate::people::join::JoinTicket;
 use crate::people::{Buyer, Person};
@@ -307,7 +307,7 @@ impl Command {
     pub fn claiming(self, claims: Vec<Claim>, rescued: Option<BookingId>) -> Command {
         match claims.is_empty() {
             true => self,
-            false => Command::of_way(ApplyWay {
+            false => Command::of_plan_change(PlanChange {
                 command: self,
                 claims,
                 rescued,
@@ -319,16 +319,16 @@ impl Command {
 
     /// The command that applies lots, moves and overtime together.
     #[doc(hidden)]
-    pub fn of_way(way: ApplyWay) -> Command {
-        Command::carrying(Extension::ClaimOvertime(Arc::new(way)))
+    pub fn of_plan_change(change: PlanChange) -> Command {
+        Command::carrying(Extension::ClaimOvertime(Arc::new(change)))
     }
 
     /// What it applies, if it is such a command.
     #[doc(hidden)]
-    pub fn way(&self) -> Option<&ApplyWay> {
+    pub fn plan_change(&self) -> Option<&PlanChange> {
         match self {
-            Command::PutDocument(Document { extension: Some(Extension::ClaimOvertime(way)), .. }) => {
-                Some(way)
+            Command::PutDocument(Document { extension: Some(Extension::ClaimOvertime(change)), .. }) => {
+                Some(change)
             }
             _ => None,
         }
@@ -337,7 +337,7 @@ impl Command {
     /// The booking, amendment or repair inside such a command, or else itself.
     #[doc(hidden)]
     pub fn without_overtime(&self) -> &Command {
-        self.way().map_or(self, |way| &way.command)
+        self.plan_change().map_or(self, |change| &change.command)
     }
 
     /// A counter or an answer with a fixed price, unless that is 0.

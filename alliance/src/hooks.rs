@@ -9,7 +9,7 @@ use crate::base::refusal::Refusal;
 use crate::base::window::Windows;
 use crate::capacity::registry::Machine;
 use crate::capacity::registry::Role;
-use crate::command::{Caller, Event, Move};
+use crate::command::{Caller, Move};
 use crate::command::{Command, Entry};
 use crate::ledger::{Account, Body, Dispute, Rates, Slot, Source, Totals};
 use crate::orders::agreement::AgreedRate;
@@ -25,8 +25,6 @@ use crate::shopfloor::remote::Session;
 use crate::state::State;
 use millpool_messages::Message;
 
-type Verdict = Result<(), Refusal>;
-
 // Events of capacity, orders and the schedule.
 impl State {
     /// The policy was replaced.
@@ -37,12 +35,12 @@ impl State {
     /// A hold has expired and released its time.
     pub(crate) fn on_hold_expired(&mut self, id: &BookingId) {
         self.ledger.forget(id);
-        self.follow_calls(*id);
+        self.reconcile_calls(*id);
         self.feed_expired_hold(*id);
     }
 
     /// A buyer is cancelling a booking, which still has its planned time.
-    pub(crate) fn on_buyer_cancelling(&mut self, id: &BookingId) -> Verdict {
+    pub(crate) fn on_buyer_cancelling(&mut self, id: &BookingId) -> Result<(), Refusal> {
         self.charge_firm_overtime(*id);
         self.charge_cancellation(id);
         self.stop_before_cancelling(id.whole())
@@ -66,7 +64,7 @@ impl State {
         caller: &Caller,
         id: &BookingId,
         fee_max_fen: i64,
-    ) -> Verdict {
+    ) -> Result<(), Refusal> {
         if caller.role == Role::Buyer {
             self.hand_over_blanks(before, *id);
         }
@@ -94,7 +92,7 @@ impl State {
     pub(crate) fn on_booking_purged(&mut self, id: &BookingId) {
         self.ledger.purge(id);
         self.fulfilment.purge(id);
-        self.dossiers.purge(id);
+        self.outcomes.purge(id);
         self.learning.purge(id);
         self.agreements.purge(id);
         self.reports.purge(id);
@@ -128,41 +126,6 @@ impl State {
 
 // Events of the shop floor.
 impl State {
-    /// An agent's event has arrived. The handler applies it, holds it or refuses it.
-    pub(crate) fn on_agent_report(&mut self, plant: &PlantId, event: &Event, later: &[Event]) -> Verdict {
-        match event.what.is_of_own_order() {
-            true => self.take_own_event(plant, event),
-            false => self.take_event(plant, event, later),
-        }
-    }
-
-    /// A person has reported on a plant's own order.
-    pub(crate) fn on_own_report(
-        &mut self,
-        caller: &Caller,
-        plant: &PlantId,
-        event: &Event,
-        is_confirmed: bool,
-    ) -> Verdict {
-        self.report_own_work(caller, plant, event, is_confirmed)
-    }
-
-    /// A person's report has arrived. The handler applies it, holds it or refuses it.
-    pub(crate) fn on_manual_report(&mut self, plant: &PlantId, event: &Event, is_confirmed: bool) -> Verdict {
-        self.take_manual_event(plant, event, is_confirmed)
-    }
-
-    /// A report was applied to the plan.
-    pub(crate) fn on_report_applied(&mut self, before: &State, event: &Event) {
-        self.meter(before, event);
-        self.note_pool_occupant(before, event);
-    }
-
-    /// An outage was reported that is already over, and so leaves the plan unchanged.
-    pub(crate) fn on_past_outage_reported(&mut self, event: &Event) {
-        self.meter_outage(event);
-    }
-
     /// A started operation is about to occupy its machine.
     pub(crate) fn on_operation_starting(&mut self, machine: &MachineId, at: i64) {
         self.interrupt_slots(machine, at);
@@ -209,7 +172,7 @@ impl State {
     }
 
     /// A company's status is to change. The handler stores it and deals with the open work, or refuses.
-    pub(crate) fn on_status_requested(&mut self, membership: &Membership) -> Verdict {
+    pub(crate) fn on_status_requested(&mut self, membership: &Membership) -> Result<(), Refusal> {
         self.set_status(membership)
     }
 
@@ -222,7 +185,7 @@ impl State {
 // Questions of the plan's subjects.
 impl State {
     /// Refuses a buyer that may not place orders.
-    pub(crate) fn ask_may_order(&self, buyer: &PrincipalId) -> Verdict {
+    pub(crate) fn ask_may_order(&self, buyer: &PrincipalId) -> Result<(), Refusal> {
         self.check_may_order(buyer)
     }
 
@@ -232,7 +195,7 @@ impl State {
     }
 
     /// Refuses moves that break an agreement with a plant or a buyer.
-    pub(crate) fn ask_may_move(&self, moves: &[Move], is_repair: bool) -> Verdict {
+    pub(crate) fn ask_may_move(&self, moves: &[Move], is_repair: bool) -> Result<(), Refusal> {
         self.check_job_moves(moves, is_repair)
     }
 
@@ -246,12 +209,7 @@ impl State {
         self.awaits_buyer(id) || self.may_end_work(id)
     }
 
-    /// Whether a booking follows the rules for fair outcomes.
-    pub(crate) fn ask_is_fair(&self, id: BookingId) -> bool {
-        self.is_fair(id)
-    }
-
-    /// Whether new bookings follow those rules.
+    /// Whether new bookings follow the rules for fair outcomes.
     pub(crate) fn ask_has_fair_policy(&self) -> bool {
         self.policy.fulfilment.is_some() && self.policy_extension().fair_outcomes
     }
@@ -372,7 +330,7 @@ impl State {
         self.unworked_pieces(lot, operation)
     }
 
-    /// The counts behind a charge that has changed with them; empty under the frozen rules.
+    /// The counts behind a charge that has changed with them; empty under the basic rules.
     pub(crate) fn ask_loss_note(&self, lot: &Booking, operation: u32) -> String {
         self.loss_note(lot, operation)
     }
@@ -466,11 +424,6 @@ impl State {
 
 // Questions of price lines.
 impl State {
-    /// Whether the policy has fair outcomes.
-    pub(crate) fn ask_has_fair_outcomes(&self) -> bool {
-        self.policy_extension().fair_outcomes
-    }
-
     /// The lines of a booking's one-off costs.
     pub(crate) fn ask_one_off_lines(&self, whole: Whole<'_>) -> Vec<Line> {
         self.one_off_lines(whole)

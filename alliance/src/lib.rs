@@ -8,7 +8,7 @@
 //!
 //! | Layer | Folder | Subject |
 //! |---|---|---|
-//! | 0 | `base` | ids, time windows, refusals, formats, tables |
+//! | 0 | `base` | ids, time windows, refusals, formats and their features, tables |
 //! | 1 | `capacity` | members, plants, machines, offers, calendars, the catalogue, the policy |
 //! | 1 | `orders` | orders, prices, bookings, agreements, sub-lots, amendments, retention |
 //! | 1 | `schedule` | machine schedules, placement rules, rescheduling, plan cost |
@@ -21,10 +21,11 @@
 //! | 5 | `parts` | buyers' part libraries; enquiries to plants for a route and times |
 //! | 6 | `learning` | actual against stated times; the histories of promises, plans and demand |
 //! | 7 | `own` | members' own orders, and their times around the pool's work |
-//! | 8 | `documents` | import mappings, order lists, purchases and quotations |
-//! | 9 | `notifications` | the outbox for webhooks |
-//! | 10 | `changelog` | audit records of who changed what |
-//! | 11 | `replication` | applying entries, the state hash, upgrades, restores, idempotency records |
+//! | 8 | `reporting` | the entry points for agents' and people's reports |
+//! | 9 | `documents` | import mappings, order lists, purchases and quotations |
+//! | 10 | `notifications` | the outbox for webhooks |
+//! | 11 | `changelog` | audit records of who changed what |
+//! | 12 | `replication` | applying entries, the state hash, upgrades, restores, idempotency records |
 //!
 //! The six subjects of layer 1 edit one plan, and call each other. Three modules are shared by all layers
 //! above `base`: `state` holds, snapshots and rolls back the tables, `command` defines entries and replies,
@@ -33,6 +34,9 @@
 //! A subject's tables are private to it. A file that defines stored types does not know [`State`]; the rules
 //! that use those types are in `NAME/rules.rs`, or in a file of their own. Public paths are flat, as in
 //! `millpool_alliance::order`, but code in this crate names the subject: `crate::orders::order`.
+//!
+//! `base/features.rs` names the rules that older formats lack, and `state/regime.rs` those that older
+//! bookings lack. What applies in their place is in each subject's `legacy` module.
 //!
 //! The crate imports only `millpool-messages`, and shares no scheduling code with the solver. So `apply` is
 //! an independent check of every plan.
@@ -62,6 +66,7 @@ pub mod own;
 pub mod parts;
 pub mod people;
 mod replication;
+mod reporting;
 #[doc(hidden)]
 pub mod sample;
 mod schedule;

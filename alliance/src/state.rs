@@ -1,10 +1,12 @@
 //! The replicated state: the values that every subject reads, and each subject's tables. Only [`State::apply`] changes it.
 
 mod image;
+mod regime;
 mod undo;
 
 pub use crate::shopfloor::agent::{Agent, OUTBOXES_MAX, Outbox};
 pub use image::Image;
+pub(crate) use regime::{BookingRule, Regime};
 
 use crate::base::encoding::checksum;
 use crate::base::features::Feature;
@@ -65,7 +67,7 @@ pub struct State {
     pub(crate) people: people::tables::Tables,
     pub(crate) access: people::access::Tables,
     pub(crate) fulfilment: fulfilment::Tables,
-    pub(crate) dossiers: fulfilment::Dossiers,
+    pub(crate) outcomes: fulfilment::OutcomeTables,
     pub(crate) reminders: fulfilment::reminders::Tables,
     pub(crate) feeds: fulfilment::feed::Tables,
     pub(crate) parts: parts::Tables,

@@ -400,31 +400,18 @@ impl State {
             (Windows::union(offers.iter().flat_map(|o| o.open.iter().copied())), Arc::default())
         };
         let notice_s = offers.iter().map(|o| o.notice_s).max().unwrap_or(0);
-        let own_work = self.own_work(machine, &offers, &lent);
-        let bought = self.supply_overtime(machine, &overtime, lent.iter().chain(own_work.iter()).copied());
+        let teardowns = self.derive_teardowns(machine, &offers, &lent);
+        let bought = self.supply_overtime(machine, &overtime, lent.iter().chain(teardowns.iter()).copied());
         let lent = if bought.is_empty() { lent } else { Windows::union(lent.iter().copied().chain(bought)) };
         self.note_lent(machine, &lent);
         let now = floor_tick(self.now);
         self.edit_station(machine, |s| {
             let open = lent.without(s.down.as_ref().map(|d| Window::new(d.since, d.until)));
             s.set_open(Windows::union(s.open.between(since, now).chain(open.iter().copied())));
-            (s.notice_s, s.notices, s.own_work) = (notice_s, notices, own_work);
+            s.set_teardowns(teardowns);
+            s.notice_s = notice_s;
+            s.notices = notices;
         });
-    }
-
-    /// Gives the offers of an older format their own notice periods, when the format has risen to 16.
-    pub(crate) fn separate_notices(&mut self) {
-        let with_notice = self.stations().values().filter(|station| station.notice_s > 0);
-        for machine in with_notice.map(|station| station.id().clone()).collect::<Vec<_>>() {
-            let lends = |o: &&Arc<Offer>| {
-                o.machine == machine && !o.withdrawn && o.ends_at() > self.line_from(&machine)
-            };
-            let notices =
-                notice::of_offers(&self.offers().values().filter(lends).cloned().collect::<Vec<_>>());
-            if !notices.is_empty() {
-                self.edit_station(&machine, |station| station.notices = notices);
-            }
-        }
     }
 
     /// When a machine's line begins, at the latest now: nothing on it counts on what was open before.
@@ -457,7 +444,7 @@ impl State {
         let broke_setups = self.own_work_breaks_setup();
         self.policy = Arc::new(policy);
         if self.own_work_breaks_setup() != broke_setups {
-            self.recompute_own_work();
+            self.recompute_teardowns();
         }
         let too_soon = |booking: &Arc<Booking>| Some((booking.id, self.chain_fault(booking)?));
         if !takes_as_long

@@ -5,6 +5,7 @@ pub mod catalogue;
 pub(crate) mod commercial;
 pub mod holidays;
 pub mod import;
+mod legacy;
 pub mod lending;
 pub mod notice;
 pub mod offer;

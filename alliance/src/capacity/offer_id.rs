@@ -68,11 +68,7 @@ impl State {
         let used = |accepted| Err(Refusal::of_field(Reason::AlreadyExists, "offer.id", &offer.id, accepted));
         let is_taken = self.offers().get(&offer.id).is_some();
         if !self.has(Feature::OfferIdsByMember) {
-            return if is_taken {
-                used(msg!("accepted-new-offer-id", "an id that no offer has"))
-            } else {
-                Ok(offer.id.clone())
-            };
+            return self.alliance_wide_offer_key(offer);
         }
         let member = self.member_of(&offer.machine);
         let clashes =

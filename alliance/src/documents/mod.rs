@@ -12,12 +12,12 @@ use crate::command::Caller;
 use crate::fulfilment::feed::FeedImage;
 use crate::fulfilment::reminders::{MarkRead, ReminderImage, SavePlant};
 use crate::fulfilment::slot::{ExtendSlot, SlotImage};
-use crate::fulfilment::{DossierImage, FairAct, PolicyChange};
+use crate::fulfilment::{FairAct, OutcomeImage, PolicyChange};
 use crate::learning::indication::IndicationImage;
 use crate::learning::risks::RiskImage;
 use crate::ledger::vat::{PutVatProfile, VatImage};
 use crate::orders::agreement::{AgreementImage, Priced};
-use crate::overtime::{ApplyWay, LendOvertime, OvertimeImage};
+use crate::overtime::{LendOvertime, OvertimeImage, PlanChange};
 use crate::own::{Edit, OwnImage};
 use crate::shopfloor::reports::{CountedReport, ReportImage};
 use crate::supplies::{PlantPrices, SupplyImage};
@@ -122,12 +122,12 @@ pub enum Extension {
     FairAct(Arc<FairAct>),
     /// In a command: a policy with the fields that the released one lacks.
     PolicyChange(Arc<PolicyChange>),
-    /// In an image: the dossiers, and those fields.
-    Dossiers(DossierImage),
+    /// In an image: the outcome records, and those fields.
+    OutcomeTables(OutcomeImage),
     /// In a command: an offer of overtime.
     LendOvertime(Arc<LendOvertime>),
     /// In a command: lots, moves and overtime together. It has the name of its stored message.
-    ClaimOvertime(Arc<ApplyWay>),
+    ClaimOvertime(Arc<PlanChange>),
     /// In an image: all overtime.
     OvertimeTables(OvertimeImage),
     /// In an image: what reserves have learned.

@@ -1,8 +1,8 @@
 //! The commands of the rules for fair outcomes. They are carried by an [`Extension`](crate::documents::Extension).
 
-use super::dossier::Processor;
 use super::fair_action::FairAction;
 use super::job::Remedy;
+use super::outcome_record::Processor;
 use super::transfer::Arranger;
 use crate::base::id::BookingId;
 use crate::capacity::registry::Policy;

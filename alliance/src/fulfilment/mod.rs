@@ -5,17 +5,17 @@
 //! Times are seconds since the Unix epoch.
 //!
 //! Released commands and snapshots expose the traveller's types, so they cannot grow. What the rules for fair outcomes add is in
-//! the booking's [`Dossier`].
+//! the booking's [`OutcomeRecord`].
 
 mod action;
 mod commands;
 mod company;
-mod dossier;
-mod dossiers;
 mod fair_act;
 mod fair_action;
 pub mod feed;
 mod job;
+mod outcome_record;
+mod outcome_tables;
 pub mod reminders;
 mod rules;
 pub mod slot;
@@ -31,22 +31,24 @@ pub use crate::orders::options::{BookedAnswer, Handover, HourlySlot, MaterialSup
 pub use action::{Action, Todo, TodoKind};
 pub use commands::{Act, DatedReport, Delivered, Fulfil, Unplaced};
 pub use company::{Alert, Channel, ChannelKind, Company, ReviewRule, Site};
-pub use dossier::{
-    CausedPayment, DeferredFee, Delay, Disagreement, DisagreementKind, Dossier, Loss, LotRecord, Mark,
-    MarkKind, Movement, MovementKind, NamedStop, PartyClaim, PayLimit, PaymentCause, Processor, Setback,
+pub use outcome_record::{
+    CausedPayment, DeferredFee, Delay, Disagreement, DisagreementKind, Loss, LotRecord, Mark, MarkKind,
+    Movement, MovementKind, NamedStop, OutcomeRecord, PartyClaim, PayLimit, PaymentCause, Processor, Setback,
     TakenStep, Turn, WaitReason,
 };
-pub use dossiers::DossierImage;
-pub(crate) use dossiers::{Dossiers, Stored as StoredDossiers};
+pub use outcome_tables::OutcomeImage;
+// The name under which `State::dossier` was released.
 pub use fair_act::{FairAct, PolicyChange, PolicyExtension};
 pub use fair_action::FairAction;
 pub use job::{
     Counter, EndCause, FirstArticle, HeldReport, Job, JobStage, OperationTimes, Rejection, Remedy,
 };
-pub(crate) use rules::check;
+pub use outcome_record::OutcomeRecord as Dossier;
+pub(crate) use outcome_tables::{OutcomeTables, Stored as StoredOutcomes};
 #[cfg(feature = "planted")]
 pub(crate) use rules::faults;
 pub use rules::{OrderStage, Party, PlantRecord, Whereabouts};
+pub(crate) use rules::{check, check_time, milestone};
 pub use slot::{FreeSlots, HourlyMachine, SlotCalendar, SlotRequest, SlotSearch};
 pub use tables::FulfilmentImage;
 pub(crate) use tables::{Stored, Tables};

@@ -245,7 +245,7 @@ impl State {
             spans
                 .take_while(|span| span.is_some() || !work.splittable)
                 .flatten()
-                .any(|span| !station.spans_own_work(span))
+                .any(|span| !station.spans_teardown(span))
         })
     }
 }

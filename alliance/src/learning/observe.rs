@@ -7,7 +7,7 @@ use crate::ledger::Source;
 use crate::orders::booking::{Booking, Progress};
 use crate::orders::price;
 use crate::shopfloor::reports::CountSource;
-use crate::state::State;
+use crate::state::{BookingRule, State};
 use std::sync::Arc;
 
 /// Most operations of parts that are kept per buyer; the one that was made longest ago goes first.
@@ -75,7 +75,7 @@ impl State {
         };
         let is_timed = match usage.source {
             // The minimum that is paid for a shorter time is no measurement.
-            Source::Manual if self.has_lines(lot.id) => {
+            Source::Manual if self.applies(BookingRule::PaysEnteredTime, lot.id) => {
                 usage.setup_s + usage.run_s <= measured_s.max(finished_at - started_at)
             }
             Source::Measured | Source::Manual | Source::Corrected => true,

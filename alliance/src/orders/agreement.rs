@@ -7,7 +7,7 @@ mod rules;
 
 pub use fixed::{FixedPrice, LotPrices, OfferTerms, OfferedPrice, Priced, ProposedPrice};
 pub(crate) use fixed::{divided, not_fixable};
-pub use lines::{Cancelled, Earned, Late, Line, LineKind, LossCredit, Lost, Rule, Sheet, by_kind};
+pub use lines::{Cancelled, Earned, Late, Line, LineKind, LossCredit, Lost, PriceLines, Rule, by_kind};
 
 use crate::base::declare::tables;
 use crate::base::id::{BookingId, MachineId, PlantId};
@@ -33,7 +33,7 @@ pub struct Agreement {
     /// What the price includes besides machining.
     pub supplies: Supplies,
     /// Its price. None if it was booked without fair outcomes.
-    pub sheet: Option<Arc<Sheet>>,
+    pub price_lines: Option<Arc<PriceLines>>,
     /// The shared deliveries whose minimum its price includes.
     pub deliveries: Vec<SharedDelivery>,
     /// The other bookings whose deliveries it has joined.
@@ -74,7 +74,7 @@ impl Agreement {
             deadline: None,
             rates: Vec::new(),
             supplies: Supplies::default(),
-            sheet: None,
+            price_lines: None,
             deliveries: Vec::new(),
             delivered_with: Vec::new(),
         }

@@ -16,6 +16,13 @@ use crate::schedule::rescheduling::TOLD_WITHIN_S;
 use crate::state::State;
 use millpool_messages::msg;
 
+pub(super) struct RunningOperation {
+    pub(super) machine: MachineId,
+    pub(super) operation: u32,
+    /// Now, or the last contact with a plant that is offline.
+    pub(super) known_until: i64,
+}
+
 impl State {
     pub(crate) fn cancel(&mut self, caller: &Caller, id: &BookingId, reason: &str) -> Result<Reply, Refusal> {
         text("reason", reason, 0, 200)?;
@@ -62,7 +69,7 @@ impl State {
             );
             return Err(Refusal::of_field(Reason::WrongStatus, "booking_id", id.whole(), accepted));
         }
-        self.end_what_is_in_work(id);
+        self.interrupt_running_work(id);
         self.release(id, Status::Cancelled);
         if self.has(Feature::IdleAfterCancelling) {
             booking.in_work().try_for_each(|(machine, _)| self.derive_state(machine))?;
@@ -88,55 +95,55 @@ impl State {
             })
     }
 
-    /// Work in hand ends, as far as anybody knows, when its plant was last heard. What was made of it by then, and how long that
-    /// took, stays on record: it is to be paid for. Format 14 forgot it.
-    fn end_what_is_in_work(&mut self, id: &BookingId) {
-        let Some(was) = self.bookings().get(id).cloned() else { return };
-        let heard = |(machine, operation): (&MachineId, u32)| {
-            // What it has told of was heard.
-            let told_until = self.accounts().get(machine).map_or(0, |account| account.until);
-            let silent_since = self.silent_since(&was.steps[operation as usize]);
-            (machine.clone(), operation, silent_since.map_or(self.now, |since| told_until.max(since)))
-        };
-        let in_work: Vec<(MachineId, u32, i64)> = was.in_work().map(heard).collect();
-        if in_work.is_empty() {
+    /// Ends a cancelled lot's running operations. Their pieces and time stay on record, to be paid.
+    fn interrupt_running_work(&mut self, id: &BookingId) {
+        let Some(was) = self.bookings().get(id).filter(|lot| lot.in_work().next().is_some()).cloned() else {
             return;
+        };
+        if !self.has(Feature::CancelledWorkKept) {
+            return self.discard_running_work(&was);
         }
-        let (until, is_forgotten) = (ceil_tick(self.now), !self.has(Feature::CancelledWorkKept));
+
+        let running = self.running_operations(&was);
+        let until = ceil_tick(self.now);
         let mut booking = Booking::clone(&was);
-        for (_, operation, heard) in &in_work {
-            let step = &mut booking.steps[*operation as usize];
-            match step.progress {
-                Progress::Running { started_at, pieces_good } if !is_forgotten => {
-                    let finished_at = started_at.max(*heard);
-                    let measured_s = finished_at - started_at;
-                    // Nobody has told what it used.
-                    let (energy_wh, energy_measured) = (0, false);
-                    step.progress = Progress::Finished {
-                        started_at,
-                        finished_at,
-                        pieces_good,
-                        measured_s,
-                        energy_wh,
-                        energy_measured,
-                    };
-                    step.place.iter_mut().for_each(|place| place.end = place.end.min(until).max(place.start));
-                }
-                _ => (step.progress, step.place) = (Progress::Planned, None),
-            }
+        for work in &running {
+            let step = &mut booking.steps[work.operation as usize];
+            let Progress::Running { started_at, pieces_good } = step.progress else { continue };
+            let finished_at = started_at.max(work.known_until);
+
+            step.progress = Progress::Finished {
+                started_at,
+                finished_at,
+                pieces_good,
+                measured_s: finished_at - started_at,
+                energy_wh: 0,
+                energy_measured: false,
+            };
+            step.place.iter_mut().for_each(|place| place.end = place.end.min(until).max(place.start));
         }
         self.put_booking(booking);
-        for (machine, operation, heard) in in_work {
-            if is_forgotten {
-                self.spend(&machine, id, operation);
-            } else {
-                self.edit_occupation(&machine, id, operation, |o| {
-                    (o.end, o.phase) = (o.end.min(until).max(o.start), Phase::Done);
-                });
-                self.count_output(&machine, (*id, operation), 0);
-            }
-            self.put_down(&machine, (*id, operation), heard);
+
+        for RunningOperation { machine, operation, known_until } in running {
+            self.edit_occupation(&machine, id, operation, |occupation| {
+                occupation.end = occupation.end.min(until).max(occupation.start);
+                occupation.phase = Phase::Done;
+            });
+            self.count_output(&machine, (*id, operation), 0);
+            self.put_down(&machine, (*id, operation), known_until);
             self.on_operation_interrupted(*id, operation);
         }
+    }
+
+    pub(super) fn running_operations(&self, lot: &Booking) -> Vec<RunningOperation> {
+        let mut running = Vec::new();
+        for (machine, operation) in lot.in_work() {
+            let reported_until = self.accounts().get(machine).map_or(0, |account| account.until);
+            let offline_since = self.silent_since(&lot.steps[operation as usize]);
+            let known_until = offline_since.map_or(self.now, |since| reported_until.max(since));
+
+            running.push(RunningOperation { machine: machine.clone(), operation, known_until });
+        }
+        running
     }
 }

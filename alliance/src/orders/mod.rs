@@ -10,6 +10,7 @@ pub mod details;
 #[doc(hidden)]
 pub mod disturbance;
 pub mod eligibility;
+mod legacy;
 pub mod lots;
 pub mod nc_program;
 pub(crate) mod options;

@@ -127,8 +127,8 @@ impl State {
         if booking.is_split {
             self.changes.bookings.extend(self.lots(&id).into_iter().map(|lot| (lot.id, lot)));
         }
-        self.follow_sessions(&booking);
-        self.follow_supplies(&booking);
+        self.reconcile_sessions(&booking);
+        self.reprice_moved_supplies(&booking);
     }
 
     /// Records on each step that has left a plant which one that was, and since when it is on its new plant's dispatch list.

@@ -9,7 +9,7 @@ use crate::orders::disturbance::DisturbanceCause;
 use crate::schedule::line::Occupation;
 use crate::schedule::rescheduling::Cause;
 use crate::schedule::rules::conflict;
-use crate::state::State;
+use crate::state::{BookingRule, Regime, State};
 use millpool_messages::msg;
 
 fn unavailable(machine: &MachineId, start: i64) -> Refusal {
@@ -39,13 +39,16 @@ impl State {
 
     /// The part of it that no call uses, because the work has left its overtime. A repair spends it first.
     pub fn spare_overtime_fen(&self, lot: BookingId) -> i64 {
-        if self.has_lines(lot) {
-            return self.agreed_overtime_fen(lot)
-                - self.overtime_of(lot).iter().map(Call::charged_fen).sum::<i64>();
-        }
+        let used_fen: i64 = self.overtime_of(lot).iter().map(|call| self.accepted_premium_fen(call)).sum();
+        self.agreed_overtime_fen(lot) - used_fen
+    }
 
-        let calls = self.overtime_of(lot).iter().filter(|call| !call.is_rescue);
-        self.agreed_overtime_fen(lot) - calls.map(|call| call.fen).sum::<i64>()
+    /// What a call uses of the premium that the buyer has accepted.
+    pub(super) fn accepted_premium_fen(&self, call: &Call) -> i64 {
+        match self.regime(call.lot) {
+            Regime::Current | Regime::LinesOnly => call.charged_fen(),
+            Regime::FairOnly | Regime::Basic => call.fen_without_lines(),
+        }
     }
 
     /// What overtime to save a lot's promise may still cost others; None if it gets none. A buyer's own delay is not made up for.
@@ -68,7 +71,7 @@ impl State {
         }
 
         let spare_fen = Some(self.spare_overtime_fen(lot.id)).filter(|fen| *fen > 0);
-        let shared_fen = spare_fen.filter(|_| self.has_lines(lot.id)).unwrap_or(0);
+        let shared_fen = spare_fen.filter(|_| self.applies(BookingRule::OvertimeLines, lot.id)).unwrap_or(0);
         self.others_budget_fen(lot).map(|fen| fen + shared_fen).max(spare_fen)
     }
 
@@ -115,7 +118,7 @@ impl State {
                 is_rescue: rescued.is_some(),
                 is_settled: false,
                 buyers_fen: rescued
-                    .filter(|_| self.has_lines(lot))
+                    .filter(|_| self.applies(BookingRule::OvertimeLines, lot))
                     .map_or(0, |_| self.spare_overtime_fen(lot).max(0)),
                 pieces_before: 0,
             };

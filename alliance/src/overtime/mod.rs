@@ -6,20 +6,21 @@
 //! A call is **firm** once its notice period has begun. Until then it is dropped as soon as its work leaves it. A premium is
 //! kept apart from the lots' prices, so no other charge can use it.
 //!
-//! `supply` derives what is on offer, `claims` opens it, `way` places work in it, and `settlement` drops or pays it.
+//! `supply` derives what is on offer, `claims` opens it, `plan_change` places work in it, and `settlement` drops or pays it.
 
 mod claims;
+mod legacy;
+mod plan_change;
 mod settlement;
 mod supply;
 mod tables;
 mod types;
-mod way;
 
 pub(crate) use settlement::check;
 pub(crate) use supply::STEP_S;
 pub use tables::OvertimeImage;
 pub(crate) use tables::{Stored, Tables};
 pub use types::{
-    ApplyWay, CLAIMS_MAX, Call, Claim, LendOvertime, OvertimeOffer, OvertimePurchase, OvertimeTerms, Payer,
-    Period, Supply,
+    CLAIMS_MAX, Call, Claim, LendOvertime, OvertimeOffer, OvertimePurchase, OvertimeTerms, Payer, Period,
+    PlanChange, Supply,
 };

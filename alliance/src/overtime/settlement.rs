@@ -1,6 +1,5 @@
 //! Calls follow their work. One that is not firm is dropped when its work leaves it, and a firm one is paid when its operation
-//! ends. If the work misses a firm call, the buyer's premium falls on whoever caused that. A booking without price lines pays when
-//! its lot closes, and any lateness counts as a miss.
+//! ends. If the work misses a firm call, the buyer's premium falls on whoever caused that.
 
 use super::types::{Call, OvertimePurchase, Payer};
 use crate::base::id::{BookingId, MachineId};
@@ -9,7 +8,7 @@ use crate::command::Move;
 use crate::orders::booking::{Booking, DisturbanceKind, Status};
 use crate::orders::disturbance::DisturbanceCause;
 use crate::schedule::rescheduling::Cause;
-use crate::state::State;
+use crate::state::{BookingRule, Regime, State};
 use millpool_messages::msg;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -30,12 +29,12 @@ fn has_begun(lot: &Booking, call: &Call) -> bool {
 
 impl State {
     /// The pass after every command.
-    pub(crate) fn follow_overtime(&mut self) {
+    pub(crate) fn reconcile_overtime(&mut self) {
         if self.overtime.purchases.is_empty() {
             return;
         }
         // Dropping a call can displace work that has calls of its own.
-        while self.changed_with_overtime().into_iter().any(|id| self.follow_calls(id)) {}
+        while self.changed_with_overtime().into_iter().any(|id| self.reconcile_calls(id)) {}
         self.changed_with_overtime().into_iter().for_each(|id| self.announce_calls(id));
     }
 
@@ -51,9 +50,10 @@ impl State {
     }
 
     /// Drops and settles a booking's calls. Returns whether any was dropped.
-    pub(crate) fn follow_calls(&mut self, id: BookingId) -> bool {
+    pub(crate) fn reconcile_calls(&mut self, id: BookingId) -> bool {
         let (mut kept, mut closed) = (Vec::new(), BTreeSet::new());
         let Some(purchase) = self.overtime.purchases.get(&id.whole()).cloned() else { return false };
+        let regime = self.regime(id);
         let mut spare_fen = self.spare_overtime_fen(id);
 
         for mut call in purchase.calls.iter().cloned() {
@@ -69,7 +69,14 @@ impl State {
                 continue;
             }
             if !call.is_settled {
-                self.follow_call(&lot, &mut call, work.is_some(), &mut spare_fen);
+                match regime {
+                    Regime::Current | Regime::LinesOnly => {
+                        self.reconcile_call(&lot, &mut call, work.is_some(), &mut spare_fen)
+                    }
+                    Regime::FairOnly | Regime::Basic => {
+                        self.reconcile_call_without_lines(&lot, &mut call, work.is_some())
+                    }
+                }
                 if call.is_settled {
                     self.on_overtime_settled(&lot, &call);
                 }
@@ -82,13 +89,9 @@ impl State {
     }
 
     /// Sets who bears a call, and whether it is due.
-    fn follow_call(&self, lot: &Booking, call: &mut Call, is_used: bool, spare_fen: &mut i64) {
-        let payer = self.present_payer(lot, call, is_used);
+    fn reconcile_call(&self, lot: &Booking, call: &mut Call, is_used: bool, spare_fen: &mut i64) {
+        let payer = self.present_payer(lot, call, is_used, false);
         call.is_settled = !lot.is_open();
-        if !self.has_lines(lot.id) {
-            call.payer = payer;
-            return;
-        }
 
         // A repair may have spent the buyer's premium on another evening.
         *spare_fen += call.charged_fen();
@@ -104,7 +107,10 @@ impl State {
 
     /// Notes a count. If it has not risen over an evening that had time for a piece, that evening was not worked.
     pub(crate) fn count_overtime(&mut self, id: BookingId, operation: u32, pieces: u32, at: i64) {
-        let lot = self.bookings().get(&id).filter(|_| self.has_lines(id) && !self.overtime_of(id).is_empty());
+        let lot = self
+            .bookings()
+            .get(&id)
+            .filter(|_| self.applies(BookingRule::OvertimeLines, id) && !self.overtime_of(id).is_empty());
         let Some(lot) = lot.filter(|lot| (1..lot.pieces_for(operation)).contains(&pieces.into())) else {
             return;
         };
@@ -136,19 +142,19 @@ impl State {
         self.recompute_open(machine);
         let cause =
             Cause { kind: DisturbanceKind::Overrun, machine: machine.clone(), reason, before: &before };
-        self.give_way([machine.clone()].into(), BTreeSet::new(), &cause);
+        self.resolve_conflicts([machine.clone()].into(), BTreeSet::new(), &cause);
     }
 
     /// Who bears a call after this entry. The cause of a miss is taken when it happens, because later events hide it.
-    fn present_payer(&self, lot: &Booking, call: &Call, is_used: bool) -> Payer {
+    /// With `is_late`, it counts as missed although the work has used it.
+    pub(super) fn present_payer(&self, lot: &Booking, call: &Call, is_used: bool, is_late: bool) -> Payer {
         let seller = self.seller_of(call);
         let was_used = self.bookings().was(&lot.id).is_some_and(|was| uses(was, call));
         // A stop finishes the pieces that are made, and moves the rest to a new lot.
         let rest = self.lots(&lot.id).pop().filter(|last| self.bookings().was(&last.id).is_none());
         let is_missed =
             was_used && !is_used && lot.amended_at != self.now && (rest.is_some() || !has_begun(lot, call));
-        let is_late =
-            lot.status == Status::Completed && lot.lateness_s() > Some(0) && !self.has_lines(lot.id);
+
         let payer = if is_used && !was_used && !call.is_rescue { Payer::Buyer } else { call.payer.clone() };
         if !is_missed && !is_late {
             return payer;
@@ -180,18 +186,13 @@ impl State {
     pub fn kept_overtime_fen(&self, lots: &[Arc<Booking>]) -> i64 {
         let calls = lots.first().into_iter().flat_map(|first| self.overtime_of(first.id));
         let stays = |call: &&Call| call.firm_at < self.now || lots.iter().any(|lot| uses(lot, call));
-        let accepted_fen = |call: &Call| match self.has_lines(call.lot) {
-            true => call.charged_fen(),
-            false if call.is_rescue => 0,
-            false => call.fen,
-        };
-        calls.filter(stays).map(accepted_fen).sum()
+        calls.filter(stays).map(|call| self.accepted_premium_fen(call)).sum()
     }
 
     /// Drops the overtime that an amended booking no longer needs, from the plan and from its price.
     pub(crate) fn amend_overtime(&mut self, id: BookingId) {
         if self.overtime.purchases.get(&id).is_some() {
-            self.follow_calls(id);
+            self.reconcile_calls(id);
             let fen = self.kept_overtime_fen(&self.lots(&id));
             self.overtime.edit(id, |purchase| purchase.agreed_fen = fen);
         }

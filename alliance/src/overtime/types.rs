@@ -43,7 +43,7 @@ pub struct Claim {
 
 /// A booking, an amendment or a repair, with the overtime and the sub-lots that it needs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ApplyWay {
+pub struct PlanChange {
     /// A `Book`, a `CommitPlan` that repairs, or since format 19 an `Arrange`.
     pub command: Command,
     /// The overtime.

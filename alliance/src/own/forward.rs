@@ -42,7 +42,7 @@ impl Timing<'_> {
             handed_on: BTreeSet::new(),
         };
 
-        pass.follow_started(plan);
+        pass.time_started(plan);
         pass.place_waiting(plan);
 
         for order in 0..self.book.orders.len() {
@@ -56,14 +56,14 @@ impl Timing<'_> {
 }
 
 impl Pass<'_> {
-    fn follow_started(&mut self, plan: &mut Plan) {
+    fn time_started(&mut self, plan: &mut Plan) {
         for t in 0..plan.tasks.len() {
             let task = &plan.tasks[t];
             let Some(machine) = task.machine else { continue };
             let last = self.last[machine as usize].map(|last| &plan.tasks[last]);
 
             match task.stage {
-                Stage::Running => self.follow_running(plan, t, machine),
+                Stage::Running => self.time_running(plan, t, machine),
                 Stage::Waiting => self.handed_on.extend(task.set_up_since.map(|since| (machine, since))),
                 Stage::Done if last.is_none_or(|it| it.stage == Stage::Done && it.start < task.start) => {
                     self.last[machine as usize] = Some(t);
@@ -73,7 +73,7 @@ impl Pass<'_> {
         }
     }
 
-    fn follow_running(&mut self, plan: &mut Plan, t: usize, machine: u32) {
+    fn time_running(&mut self, plan: &mut Plan, t: usize, machine: u32) {
         let m = machine as usize;
         let task = self.timing.continued(plan, t, &self.timing.hours[m], self.trigger);
 
@@ -161,7 +161,7 @@ impl Pass<'_> {
 
         if !timing.has_demands(t) {
             // A repair of the queues gives a delayed step its turn back, and other work its gap.
-            let may_pause = self.trigger == Trigger::Events && !timing.follows_floor;
+            let may_pause = self.trigger == Trigger::Events && !timing.tracks_floor;
             let (place, pauses) = fit(hours, &task, ready, may_pause)?;
             return keeps_setup(place).then_some(Task { start: place.start, end: place.end, pauses, ..task });
         }

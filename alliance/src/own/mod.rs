@@ -52,6 +52,6 @@ pub(crate) use rules::check;
 pub use setups::Setup;
 pub use tables::OwnImage;
 pub(crate) use tables::{Stored, Tables};
-pub use tools::{Need, Tool};
+pub use tools::{Tool, ToolRequirement};
 pub use vendors::OutsideView;
 pub use view::{Load, OrderView, OwnPlan, OwnStatus};

@@ -1,7 +1,7 @@
 //! An own order as its member states it.
 
 use super::outside::StatedOutside;
-use super::tools::Need;
+use super::tools::ToolRequirement;
 use crate::base::id::{BookingId, PlantId};
 use crate::base::refusal::{Reason, Refusal, text, within};
 use crate::base::rounding::div_up;
@@ -105,7 +105,7 @@ pub struct OwnStep {
     /// The most machines that may make it at once; 0 is 1.
     pub machines_max: u32,
     /// The tools that it holds.
-    pub needs: Vec<Need>,
+    pub needs: Vec<ToolRequirement>,
     /// Its cycles do not pause.
     pub whole_cycles: bool,
     /// The shop's own number for it.

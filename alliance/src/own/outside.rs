@@ -117,7 +117,7 @@ impl Outside {
     }
 
     /// The parts are overdue.
-    pub(super) fn put_off(&mut self, now: i64) {
+    pub(super) fn postpone(&mut self, now: i64) {
         self.is_awaited = true;
         self.back_at = floor_tick(now) + OVERDUE_WAIT_S;
     }

@@ -399,7 +399,7 @@ impl Plan {
                 }
 
                 if task.is_awaited() && task.ready_at(step) <= now {
-                    task.outside.put_off(now);
+                    task.outside.postpone(now);
                     lacks_parts = true;
                 }
                 lacks_parts |= task.stage == Stage::Bought && record.mid_route_purchase().is_some();

@@ -230,7 +230,7 @@ impl Rows {
     }
 
     /// Updates the sub-lots from their orders, drops those of removed and bought steps, and counts their pieces.
-    pub(super) fn follow_wholes(&mut self, now: i64) {
+    pub(super) fn sync_sub_lots(&mut self, now: i64) {
         for task in self.rows.iter_mut().flat_map(|row| &mut row.route) {
             task.pieces_elsewhere = 0;
             task.scrapped_elsewhere = 0;
@@ -243,7 +243,7 @@ impl Rows {
             match self.position(of.number).filter(|whole| self.rows[*whole].route[k].stage != Stage::Bought) {
                 Some(whole) => {
                     let (before, rest) = self.rows.split_at_mut(at);
-                    follow_whole(&mut rest[0], &mut before[whole], k, now);
+                    sync_sub_lot(&mut rest[0], &mut before[whole], k, now);
                 }
                 None => drop(self.rows.remove(at)),
             }
@@ -251,7 +251,7 @@ impl Rows {
     }
 }
 
-fn follow_whole(row: &mut Row, whole: &mut Row, k: usize, now: i64) {
+fn sync_sub_lot(row: &mut Row, whole: &mut Row, k: usize, now: i64) {
     let quantity = row.record.order.quantity;
     row.record = record_of(&whole.record, k, row.record.number, quantity);
 

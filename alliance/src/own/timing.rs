@@ -42,7 +42,7 @@ pub(super) struct Timing<'a> {
     pub(super) shipments: BTreeMap<usize, i64>,
     pub(super) now: i64,
     /// An overdue step is assumed to need more time.
-    pub(super) follows_floor: bool,
+    pub(super) tracks_floor: bool,
 }
 
 /// A running task's pace at a time. Time in which it has paused for pool work does not count.
@@ -247,7 +247,7 @@ impl Timing<'_> {
         task.left_s = so_far.left_at(task.left_at, task.left_s, task.setup_s, now);
         task.left_at = now;
 
-        if self.follows_floor {
+        if self.tracks_floor {
             if task.machine.is_some_and(|m| !self.was_down[m as usize]) {
                 task.worked_s = pace.worked_s;
             }
@@ -295,7 +295,7 @@ impl Timing<'_> {
                 (Stage::Waiting, true) => task.start + 1,
                 (_, true) => task.end,
                 (Stage::Waiting, false) => task.start + GRACE_S,
-                _ if self.follows_floor => task.end + OVERDUE_S,
+                _ if self.tracks_floor => task.end + OVERDUE_S,
                 _ => {
                     self.hours_of(task).and_then(|hours| hours.span(task.end, GRACE_S)).map_or(due, |w| w.end)
                 }

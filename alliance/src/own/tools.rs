@@ -22,7 +22,7 @@ pub struct Tool {
 
 /// One unit of a tool that a step holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Need {
+pub struct ToolRequirement {
     /// The tool's name.
     pub resource: String,
     /// It is held only during the setup.

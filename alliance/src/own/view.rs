@@ -190,7 +190,7 @@ impl State {
                 .map(|it| self.stations().get(&it.id).is_some_and(|it| it.down.is_some()))
                 .collect(),
             is_repair: false,
-            follows_floor: self.follows_floor(),
+            tracks_floor: self.tracks_floor(),
         }
     }
 }

@@ -1,6 +1,7 @@
 //! The stored types of access control: profiles, API tokens, memberships and linked companies.
 
 mod identity;
+mod legacy;
 mod membership;
 mod rules;
 

@@ -1,9 +1,11 @@
 //! Applying an entry: time passes, the command runs, and the other subjects follow what it has changed.
 
+use crate::base::features::Feature;
 use crate::base::refusal::{Refusal, text};
 use crate::base::window::LATEST;
-use crate::command::{Changes, Command, Entry, Outcome, Reply};
+use crate::command::{Caller, Changes, Command, Entry, Outcome, Reply};
 use crate::documents::Extension;
+use crate::fulfilment::Fulfil;
 use crate::ledger::Actor;
 use crate::orders::retention::BOOKINGS_OVER_MAX;
 use crate::replication::idempotency::{ANSWERS_MAX, Asked, REQUEST_ID_LENGTH_MAX};
@@ -68,7 +70,7 @@ impl State {
         let known = self.bookings_given;
         self.begin_acting(entry);
         let reply = self.perform(entry)?;
-        self.follow_command(entry, known)?;
+        self.run_passes(entry, known)?;
         if let Some((asked, request)) = asked {
             self.remember(&entry.command, asked, request.fingerprint, reply.clone())?;
         }
@@ -82,24 +84,24 @@ impl State {
     ///
     /// Their order is part of the storage formats, because it decides the order of audit records and which refusal is given.
     /// Bookings numbered above `known` are new.
-    fn follow_command(&mut self, entry: &Entry, known: u64) -> Result<(), Refusal> {
+    fn run_passes(&mut self, entry: &Entry, known: u64) -> Result<(), Refusal> {
         let command = entry.command.without_overtime();
         // 1. Reprice jobs on machines whose rates changed. Later passes use the new rates.
-        self.follow_rates(command);
-        // 2. Open agreements and travellers, release held reports and follow dossiers. This precedes billing.
+        self.reprice_changed_rates(command);
+        // 2. Open agreements and travellers, release held reports and follow outcome records. This precedes billing.
         self.open_agreement(command);
         self.prepare_travellers(command, known);
         // 3. Drop or pay the overtime of changed bookings. Dropping can displace work.
-        self.follow_overtime();
+        self.reconcile_overtime();
         // 4. Post the difference between each changed booking and its bill, within the buyer's credit.
         self.settle_changes(known)?;
         // 5. Book a plant's answer and update part libraries. The credit check for a one-off cost needs the bill.
-        self.follow_parts(known)?;
+        self.reconcile_parts(known)?;
         // 6. Derive jobs, transfers, pay and to-do lines from the bookings, bills and enquiries.
         self.reconcile_travellers();
         // 7. Record agreements, and count promises and breakdowns. The bill has the rates, and says whether an amended promise
         // was already broken.
-        self.follow_agreements();
+        self.record_agreements();
         self.record_promises(known);
         self.record_outages();
         self.record_confirmed_prices(known);
@@ -109,7 +111,7 @@ impl State {
         self.feed_status_changes();
         self.notify_changes(command);
         // 10. Retime own work around the final pool schedule, or refuse pool work for which it cannot give way.
-        self.follow_own_work(&entry.command)?;
+        self.reconcile_own_work(&entry.command)?;
         // 11. Record what a disturbance or its repair has moved.
         self.record_aftermath(command, self.own_orders_saved(command));
         Ok(())
@@ -180,7 +182,7 @@ impl State {
                 Some(Extension::FairAct(act)) => self.act_fairly(caller, act).map(|()| Reply::Stored),
                 Some(Extension::PolicyChange(change)) => self.change_policy(change),
                 Some(Extension::LendOvertime(lent)) => self.lend_overtime(caller, lent),
-                Some(Extension::ClaimOvertime(way)) => self.apply_way(caller, way),
+                Some(Extension::ClaimOvertime(way)) => self.apply_plan_change(caller, way),
                 Some(Extension::PutPrices(prices)) => self.put_prices(caller, prices),
                 Some(Extension::SavePlant(form)) => self.save_plant(caller, form),
                 Some(Extension::CountedReport(report)) => self.report_counted(report),
@@ -193,6 +195,24 @@ impl State {
             Command::Warn(bookings) => self.warn(&bookings),
             Command::ReportManually { machine, what } => self.report_manually(caller, machine, what),
         }
+    }
+
+    fn fulfil(&mut self, caller: &Caller, command: Fulfil) -> Result<Reply, Refusal> {
+        self.require(Feature::Fulfilment, "fulfilment")?;
+
+        match command {
+            Fulfil::Act(act, layout) => match self.as_fair_act(&act) {
+                Some(act) => self.act_fairly(caller, &act)?,
+                None => self.act(caller, &act, &layout, None)?,
+            },
+            Fulfil::PutCompany(company) => self.put_company(caller, company)?,
+            Fulfil::Report(report) => self.report_dated(caller, report)?,
+            Fulfil::Unplaced(unplaced) => self.note_unplaced(&unplaced)?,
+            Fulfil::Delivered(delivered) => self.note_delivered(&delivered)?,
+            Fulfil::BookSlot(request) => return self.book_slot(caller, request),
+            Fulfil::PutHourly(hourly) => self.put_hourly(caller, hourly)?,
+        }
+        Ok(Reply::Stored)
     }
 
     /// When something next changes by itself: a hold expires, a session ends, a step times out or is overdue, or a booking is forgotten.

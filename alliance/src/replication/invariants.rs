@@ -144,7 +144,7 @@ fn check_line(state: &State, station: &Station, found: &mut Vec<String>) {
                 found.push(format!("{id}: the occupation at {} overlaps another", o.start));
             }
             let changeover_s = station.machine.changeover_s(family, &o.family);
-            if station.own_work.iter().any(|own| own.overlaps(&o.window())) {
+            if station.teardowns().iter().any(|own| own.overlaps(&o.window())) {
                 found.push(format!("{id}: the occupation at {} spans own work", o.start));
             }
             let end = o.end_in(&station.open, changeover_s);

@@ -221,7 +221,7 @@ struct Slot<'a> {
 impl Slot<'_> {
     fn end_from(&self, open: &Windows, start: i64) -> Option<i64> {
         let end = open.finish(start, self.work_s, self.operation.splittable)?;
-        (!self.station.spans_own_work(Window::new(start, end))).then_some(end)
+        (!self.station.spans_teardown(Window::new(start, end))).then_some(end)
     }
 }
 
@@ -241,7 +241,7 @@ impl<'a> Model<'a> {
             let lag_s = previous.replace((place, operation)).map_or(0, |(from, before)| {
                 let lag_s = before.wait_after_s() + self.state.trip(&from.machine, &place.machine).seconds;
                 // Its pieces may have come back early from an outside step.
-                if self.state.follows_floor() { lag_s.min((place.start - from.end).max(0)) } else { lag_s }
+                if self.state.tracks_floor() { lag_s.min((place.start - from.end).max(0)) } else { lag_s }
             });
             ends = match steps.get(k).filter(|step| !step.is_planned()) {
                 Some(step) if step.is_finished() => Distribution::certain(place.end),
@@ -396,7 +396,7 @@ impl<'a> Model<'a> {
                 continue;
             };
             // Other work waits for a lot that needs its turn.
-            if self.state.follows_floor() {
+            if self.state.tracks_floor() {
                 return Some(end);
             }
 

@@ -7,7 +7,7 @@ use crate::orders::booking::Booking;
 use crate::orders::lots::Whole;
 use crate::orders::order::{Operation, Order};
 use crate::orders::price::Price;
-use crate::state::State;
+use crate::state::{BookingRule, State};
 
 impl Order {
     /// Whether its material comes from the same place as that of `old`, with the same supplies.
@@ -63,7 +63,7 @@ impl State {
                 && order.lot_of(new.quantity).is_within(&old.order)
         };
 
-        self.agreement(was.first.id).is_some()
+        self.applies(BookingRule::AmendsInPlace, was.first.id)
             && layout.moves.is_empty()
             && layout.lots.len() <= was.lots.len()
             && layout.lots.iter().zip(was.lots).all(|(new, old)| stays(new, old))

@@ -193,8 +193,8 @@ pub struct Station {
     pub notices: Arc<[Notice]>,
     /// Time that its plant keeps for itself, sorted and disjoint. Since format 16.
     pub blocks: Arc<[Block]>,
-    /// Its plant's own work, which no planned occupation spans. Empty unless the policy says that it breaks a setup. Since
-    /// format 17.
+    /// Blocked time that takes the setup off the machine, which no planned occupation spans. Despite its name, it holds no
+    /// own orders. Empty unless the policy has `own_work_breaks_setup`.
     pub own_work: Windows,
 }
 
@@ -325,7 +325,7 @@ impl Station {
 
     /// Has planned work begin at `soonest`, or as soon as it can then, and what stands behind it wait in turn. Answers with
     /// where those stand whose times are others now; None where one of them cannot stand. O(n).
-    pub(crate) fn put_off(
+    pub(crate) fn right_shift(
         &mut self,
         booking: &BookingId,
         operation: u32,
@@ -347,7 +347,7 @@ impl Station {
     }
 
     /// Has each planned occupation from an index on begin once the one before it has ended, up to the first behind `last`
-    /// that may stay as it is. Answers as [`Station::put_off`].
+    /// that may stay as it is. Answers as [`Station::right_shift`].
     fn line_up(&mut self, from: usize, last: usize) -> Option<Vec<(BookingId, u32, usize)>> {
         let mut free = self.line[..from].iter().map(|o| o.end).max().unwrap_or(0);
         let mut moved = Vec::new();
@@ -406,12 +406,28 @@ impl Station {
     fn finish_behind(&self, before: Option<&str>, occupation: &Occupation) -> Option<(i64, i64)> {
         let changeover_s = self.machine.changeover_s(before, &occupation.family);
         let end = occupation.end_in(&self.open, changeover_s)?;
-        (!self.spans_own_work(Window::new(occupation.start, end))).then_some((end, changeover_s))
+        (!self.spans_teardown(Window::new(occupation.start, end))).then_some((end, changeover_s))
     }
 
-    /// Whether work during `window` would lose its setup to the plant's own work.
+    /// The blocked times in which it loses its setup. Use this instead of the field `own_work`.
+    #[doc(hidden)]
+    pub fn teardowns(&self) -> &Windows {
+        &self.own_work
+    }
+
+    pub(crate) fn set_teardowns(&mut self, teardowns: Windows) {
+        self.own_work = teardowns;
+    }
+
+    /// Whether work during `window` would lose its setup.
+    #[doc(hidden)]
+    pub fn spans_teardown(&self, window: Window) -> bool {
+        self.teardowns().ending_after(window.start).first().is_some_and(|next| next.start < window.end)
+    }
+
+    /// Whether work during `window` would lose its setup to blocked time.
     pub fn spans_own_work(&self, window: Window) -> bool {
-        self.own_work.ending_after(window.start).first().is_some_and(|own| own.start < window.end)
+        self.spans_teardown(window)
     }
 
     /// The previous name of [`Station::recompute`].

@@ -35,7 +35,7 @@ pub(crate) struct Cause<'a> {
 impl State {
     /// Makes the plan whole again after something happened to `machines` and `bookings`: what can no longer
     /// stand where it is is put off there, or else loses its place, and no more than that.
-    pub(crate) fn give_way(
+    pub(crate) fn resolve_conflicts(
         &mut self,
         mut machines: BTreeSet<MachineId>,
         mut bookings: BTreeSet<BookingId>,
@@ -107,7 +107,7 @@ impl State {
                 Some(None) => {}
                 Some(Some(blocked)) => {
                     let (booking, operation) = self.giving_way(machine, blocked);
-                    if self.put_off(&booking, operation, i64::MIN, cause).as_ref() != Some(machine)
+                    if self.right_shift(&booking, operation, i64::MIN, cause).as_ref() != Some(machine)
                         && self.displace(&booking, operation, cause).as_ref() != Some(machine)
                     {
                         self.edit_station(machine, |s| s.take(&booking, operation));
@@ -127,8 +127,8 @@ impl State {
         while let Some(booking) = self.bookings().get(id) {
             let Some(TooSoon { operation, possible, .. }) = self.chain_fault(booking) else { break };
             let late = Cause { kind: DisturbanceKind::LatePart, ..cause.clone() };
-            let put_off = self.put_off(id, operation, possible, &late);
-            machines.extend(put_off.or_else(|| self.displace(id, operation, &late)));
+            let shifted = self.right_shift(id, operation, possible, &late);
+            machines.extend(shifted.or_else(|| self.displace(id, operation, &late)));
         }
         self.note_lateness(id, cause);
         machines
@@ -170,7 +170,7 @@ impl State {
     ///
     /// It ends: whatever gives way begins later each time, and never by more than [`PUT_OFF_MAX_S`] than it did before
     /// all this.
-    pub(crate) fn put_off(
+    pub(crate) fn right_shift(
         &mut self,
         id: &BookingId,
         operation: u32,
@@ -180,7 +180,7 @@ impl State {
         let place = self.bookings().get(id)?.steps.get(operation as usize)?.place.clone()?;
         let mut station = Station::clone(self.stations().get(&place.machine)?);
         station.prune(self.now);
-        let moved = station.put_off(id, operation, ceil_tick(soonest.max(place.start)))?;
+        let moved = station.right_shift(id, operation, ceil_tick(soonest.max(place.start)))?;
         let is_later = station.find(id, operation).is_some_and(|at| station.line[at].start > place.start);
         let moved = self.moved(&station, &moved, cause)?;
         let pushes_slot = !self.is_slot(id) && moved.values().any(|b| b.order.is_slot());

@@ -1,6 +1,6 @@
-//! Teardowns: blocked time and offers' exceptions, for which a plant takes the fixture off its machine. The code calls them own work.
+//! Teardowns: blocked time and offers' exceptions, for which a plant takes the fixture off its machine.
 //!
-//! Under the policy's `own_work_breaks_setup`, no work is planned across it. Running work cannot avoid it, and is expected to
+//! Under the policy's `own_work_breaks_setup`, no work is planned across them. Running work cannot avoid them, and is expected to
 //! repeat its setup. Nights, breaks, holidays and outages keep the setup.
 
 use crate::base::id::MachineId;
@@ -16,9 +16,14 @@ impl State {
         self.policy.fulfilment.as_ref().is_some_and(|rules| rules.own_work_breaks_setup)
     }
 
-    /// A machine's own work once its `offers` lend `lent`. A lot that was planned across own work before the rule applied keeps
+    /// A machine's teardowns once its `offers` lend `lent`. A lot that was planned across a teardown before the rule applied keeps
     /// its place, so that time is left out.
-    pub(crate) fn own_work(&self, machine: &MachineId, offers: &[Arc<Offer>], lent: &Windows) -> Windows {
+    pub(crate) fn derive_teardowns(
+        &self,
+        machine: &MachineId,
+        offers: &[Arc<Offer>],
+        lent: &Windows,
+    ) -> Windows {
         let Some(station) = self.stations().get(machine).filter(|_| self.own_work_breaks_setup()) else {
             return Windows::default();
         };
@@ -30,26 +35,26 @@ impl State {
         let widened = stated
             .filter(|w| w.end > since)
             .map(|w| Window::new(floor_tick(w.start), ceil_tick(w.end).min(LATEST)));
-        let own =
+        let blocked =
             Windows::union(widened).without(lent.iter().copied().chain(station.open.between(since, now)));
-        let is_exempt = |own: &Window| {
-            !station.spans_own_work(*own)
-                && station.open.between(own.start, own.end).next().is_none()
-                && station.line.iter().any(|o| o.phase == Phase::Planned && o.window().overlaps(own))
+        let is_exempt = |teardown: &Window| {
+            !station.spans_teardown(*teardown)
+                && station.open.between(teardown.start, teardown.end).next().is_none()
+                && station.line.iter().any(|o| o.phase == Phase::Planned && o.window().overlaps(teardown))
         };
-        Windows::union(own.iter().copied().filter(|own| !is_exempt(own)))
+        Windows::union(blocked.iter().copied().filter(|teardown| !is_exempt(teardown)))
     }
 
     /// Applies the rule to every machine after the policy has turned it on or off. No work moves.
-    pub(crate) fn recompute_own_work(&mut self) {
+    pub(crate) fn recompute_teardowns(&mut self) {
         for station in self.stations().values().cloned().collect::<Vec<_>>() {
             let lends = |offer: &&Arc<Offer>| {
                 offer.machine == *station.id() && !offer.withdrawn && self.overtime_terms(&offer.id).is_none()
             };
             let offers: Vec<Arc<Offer>> = self.offers().values().filter(lends).cloned().collect();
-            let own_work = self.own_work(station.id(), &offers, &station.open);
-            if own_work != station.own_work {
-                self.edit_station(station.id(), |station| station.own_work = own_work);
+            let teardowns = self.derive_teardowns(station.id(), &offers, &station.open);
+            if teardowns != *station.teardowns() {
+                self.edit_station(station.id(), |station| station.set_teardowns(teardowns));
             }
         }
     }
@@ -63,35 +68,37 @@ impl State {
         mut end: i64,
     ) -> i64 {
         let mut resumes = from;
-        for own in station.own_work.ending_after(from).iter().filter(|own| own.start >= from) {
+        for teardown in
+            station.teardowns().ending_after(from).iter().filter(|teardown| teardown.start >= from)
+        {
             // The last minutes of a lot are finished first.
-            if setup_s == 0 || end <= own.end.max(own.start + STAYS_S) {
+            if setup_s == 0 || end <= teardown.end.max(teardown.start + STAYS_S) {
                 break;
             }
             // Own work with no lent time in between costs one setup.
-            if own.start >= resumes {
-                resumes = station.open.opens_after(own.end).unwrap_or(own.end);
+            if teardown.start >= resumes {
+                resumes = station.open.opens_after(teardown.end).unwrap_or(teardown.end);
                 end = ceil_tick(station.open.go_on(end, setup_s));
             }
         }
         end
     }
 
-    /// The setup that an occupation repeats after own work, seconds.
+    /// The setup that an occupation repeats after a teardown, seconds.
     pub(crate) fn repeated_setup_s(&self, o: &Occupation) -> i64 {
         let operation =
             o.operation().and_then(|(id, k)| self.bookings().get(&id)?.order.route.get(k as usize));
         operation.filter(|_| o.splittable).map_or(0, |operation| operation.setup_s)
     }
 
-    /// Moves the end of a running lot whose remaining time has gained or lost own work, or has lost overtime.
+    /// Moves the end of a running lot whose remaining time has gained or lost a teardown, or has lost overtime.
     pub(crate) fn retime_running(&mut self, cause: &Cause) {
         let stations = cause.before.stations().get(&cause.machine).zip(self.stations().get(&cause.machine));
         let [old_calls, calls] = [cause.before, &*self].map(|state| {
             Windows::union(state.overtime_calls(&cause.machine, self.now).iter().map(|call| call.window))
         });
         let Some((was, station)) =
-            stations.filter(|(was, station)| was.own_work != station.own_work || old_calls != calls)
+            stations.filter(|(was, station)| was.teardowns() != station.teardowns() || old_calls != calls)
         else {
             return;
         };
@@ -103,14 +110,14 @@ impl State {
         let Some((id, k)) = o.operation() else { return };
         let Some(place) = self.last_in_hand(&id, k) else { return };
         let (now, setup_s) = (floor_tick(self.now), self.repeated_setup_s(o));
-        if was.own_work.between(now, o.end).eq(station.own_work.between(now, o.end))
+        if was.teardowns().between(now, o.end).eq(station.teardowns().between(now, o.end))
             && old_calls.between(now, o.end).eq(calls.between(now, o.end))
         {
             return;
         }
         let mut resumptions: Vec<i64> =
-            (was.own_work.iter().filter(|own| own.start >= now && own.end < o.end))
-                .map(|own| was.open.opens_after(own.end).unwrap_or(own.end))
+            (was.teardowns().iter().filter(|teardown| teardown.start >= now && teardown.end < o.end))
+                .map(|teardown| was.open.opens_after(teardown.end).unwrap_or(teardown.end))
                 .collect();
         resumptions.dedup();
         let left_s = (was.open.work_between(now, o.end) - setup_s * resumptions.len() as i64).max(1);

@@ -31,7 +31,7 @@ impl State {
         let Happening::Progress { booking, operation, pieces_good, expected_end, left } = event.what else {
             return None;
         };
-        let station = self.stations().get(&event.machine).filter(|_| self.follows_floor())?;
+        let station = self.stations().get(&event.machine).filter(|_| self.tracks_floor())?;
         let work = self.running_work(station).filter(|work| work.is_of(&booking, operation))?;
         let at = self.plausible(event.at, work.start);
         let pace = self.pace_of(station, work, at)?;
@@ -64,7 +64,7 @@ impl State {
 
     /// When running work is next overdue.
     pub(crate) fn next_overdue(&self) -> Option<i64> {
-        let stations = self.stations().values().take_while(|_| self.follows_floor());
+        let stations = self.stations().values().take_while(|_| self.tracks_floor());
         let mut running: Vec<_> =
             stations.filter_map(|station| Some((self.running_work(station)?.end, station))).collect();
         running.sort_by_key(|(end, _)| *end);

@@ -24,7 +24,7 @@ impl State {
         booking.steps[operation as usize].place = Some(Place { end, ..place });
         self.put_booking(booking);
         self.edit_occupation(&machine, id, operation, |o| o.end = end);
-        self.give_way([machine].into(), [*id].into(), cause);
+        self.resolve_conflicts([machine].into(), [*id].into(), cause);
     }
 
     /// Work that is reported to be in hand, last at the time `told_of`, and not to have ended, ends no sooner than now: its
@@ -95,7 +95,7 @@ impl State {
         booking.steps[operation as usize].place = Some(crate::schedule::rules::place_of(machine, &again));
         self.put_booking(booking);
         self.occupy(machine, again);
-        self.give_way([machine.clone()].into(), [*id].into(), cause);
+        self.resolve_conflicts([machine.clone()].into(), [*id].into(), cause);
         true
     }
 

@@ -3,7 +3,6 @@
 pub(crate) mod agent;
 mod expected_end;
 pub(crate) mod in_progress;
-mod manual;
 pub mod offline;
 pub(crate) mod pace;
 pub mod program;

@@ -83,7 +83,7 @@ impl State {
         let machines: Vec<(MachineId, i64)> =
             told.map(|station| (station.id().clone(), known_until(station))).collect();
         for (machine, since) in machines {
-            self.turn(&machine, since, MachineState::Unknown);
+            self.set_machine_state(&machine, since, MachineState::Unknown);
         }
     }
 

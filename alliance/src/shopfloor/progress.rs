@@ -2,7 +2,6 @@
 
 use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId, PlantId};
-use crate::base::injected::{Bug, planted};
 use crate::base::refusal::{Reason, Refusal, text};
 use crate::base::stored_text;
 use crate::base::window::{TICK_S, ceil_tick, floor_tick};
@@ -13,10 +12,9 @@ use crate::orders::price::{self, Reckoned};
 use crate::schedule::line::{Down, MachineState, Occupation, Phase, Station, Use};
 use crate::schedule::rescheduling::Cause;
 use crate::shopfloor::agent::Agent;
-use crate::shopfloor::reports::CountSource;
 use crate::state::State;
 use millpool_messages::msg;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// A machine that is down for nobody knows how long is taken to be down this long, seconds.
@@ -59,105 +57,31 @@ impl State {
         Ok(Reply::Applied(applied_seq, Vec::new()))
     }
 
-    /// Applies the events that follow on what is applied; those before it are repeated and skipped.
-    pub(crate) fn report(
-        &mut self,
-        plant: &PlantId,
-        outbox: &str,
-        events: &[Event],
-        sources: &[CountSource],
-    ) -> Result<Reply, Refusal> {
-        let known = self.agents().get(plant).ok_or_else(|| Refusal::unknown("plant_id", plant))?;
-        if known.outbox != outbox {
-            return Err(Refusal::new(
-                Reason::AgentAlreadyConnected,
-                msg!(
-                    "report-from-replaced-agent",
-                    "{plant} is served by {agent} with another outbox since",
-                    plant,
-                    agent = known.agent
-                ),
-            ));
-        }
-        if events.iter().any(|event| event.what.booking().is_some_and(|id| id.lot() > 0)) {
-            self.require(Feature::SubLots, "a report on a sub-lot")?;
-        }
-        if events.iter().any(|event| event.what.is_of_own_order()) {
-            self.require(Feature::OwnWork, "own work")?;
-        }
-        let mut agent = Agent::clone(known);
-        let mut refused = Vec::new();
-        let mut in_hand = BTreeMap::new();
-        for (at, event) in events.iter().take(EVENTS_MAX).enumerate() {
-            if event.seq <= agent.applied_seq && !planted(Bug::EventsRepeated) {
-                continue;
-            }
-            if event.seq > agent.applied_seq + 1 {
-                return Err(Refusal::of_field(
-                    Reason::EventGap,
-                    "seq",
-                    event.seq,
-                    msg!(
-                        "accepted-next-event",
-                        "{next}, the next in the outbox",
-                        next = agent.applied_seq + 1
-                    ),
-                ));
-            }
-            agent.applied_seq = event.seq;
-            let source = sources.get(at).copied().unwrap_or_default();
-            match self.take_counted_event(plant, event, source, &events[at + 1..]) {
-                Ok(()) => in_hand.extend(event.what.in_hand().map(|operation| (operation, event.at))),
-                Err(refusal) => refused.push((event.seq, refusal.message)),
-            }
-        }
-        // Only now: what was delivered late may have ended long ago, and says so further on.
-        for ((booking, operation), told_of) in in_hand {
-            self.work_until_now(&booking, operation, told_of);
-        }
+    /// Stores how far an agent's outbox is applied, and which of its events were refused.
+    pub(crate) fn acknowledge_report(&mut self, agent: Agent, refused: Vec<(u64, String)>) -> Reply {
+        let applied_seq = agent.applied_seq;
         self.keep_refusals(&agent, &refused);
-        let applied = agent.applied_seq;
-        self.shopfloor.agents.put(plant.clone(), Arc::new(agent));
-        Ok(Reply::Applied(applied, refused))
+        self.shopfloor.agents.put(agent.plant.clone(), Arc::new(agent));
+
+        Reply::Applied(applied_seq, refused)
     }
 
-    /// One thing that happened, and what is told after it: all that follows from it, or nothing.
-    pub(crate) fn happen(&mut self, plant: &PlantId, event: &Event, later: &[Event]) -> Result<(), Refusal> {
-        let station = self.station(&event.machine)?;
-        if station.machine.plant != *plant {
-            return Err(Refusal::unknown("machine_id", &event.machine));
+    /// Without an agent, a machine's state follows from the reports, so that its time is counted.
+    pub(crate) fn derive_state(&mut self, machine: &MachineId) -> Result<(), Refusal> {
+        let station = self.station(machine)?;
+        let state = match station.line.iter().any(|o| o.phase == Phase::Running) {
+            _ if station.down.is_some() => MachineState::Blocked,
+            true => MachineState::Producing,
+            false => MachineState::Idle,
+        };
+        if state != station.state && self.agents().get(&station.machine.plant).is_none() {
+            self.set_machine_state(machine, self.now, state);
         }
-        // Most of what is reported. It disturbs nothing, and is spared a copy of the state to compare with.
-        if let Happening::State(state) = event.what {
-            self.turn(&event.machine, event.at, state);
-            return Ok(());
-        }
-        if is_over(event, later) {
-            self.on_past_outage_reported(event);
-            return Ok(());
-        }
-        let before = self.clone();
-        if let Some([ended, lost]) = self.without_a_piece(event) {
-            let outcome = self.happen(plant, &ended, later).and_then(|()| self.happen(plant, &lost, later));
-            if outcome.is_err() {
-                *self = before;
-            }
-            return outcome;
-        }
-        let outcome = self.befall(&before, plant, event);
-        match &outcome {
-            Ok(()) => {
-                self.count(&before, event);
-                self.record_count_source(event);
-                self.on_report_applied(&before, event);
-            }
-            Err(_) => *self = before,
-        }
-        outcome
+        Ok(())
     }
 
-    /// A machine's state is another since then.
-    pub(crate) fn turn(&mut self, machine: &MachineId, at: i64, state: MachineState) {
+    /// Records that a machine has been in `state` since `at`.
+    pub(crate) fn set_machine_state(&mut self, machine: &MachineId, at: i64, state: MachineState) {
         let Some(station) = self.stations().get(machine) else { return };
         let since = self.plausible(at, station.state_since);
         self.count_until(machine, since);
@@ -167,7 +91,13 @@ impl State {
         }
     }
 
-    fn befall(&mut self, before: &State, plant: &PlantId, event: &Event) -> Result<(), Refusal> {
+    /// Changes the plan for one event. After a refusal, the caller restores the state `before`.
+    pub(crate) fn dispatch_event(
+        &mut self,
+        before: &State,
+        plant: &PlantId,
+        event: &Event,
+    ) -> Result<(), Refusal> {
         let at = event.at;
         let machine = &event.machine;
         let cause = |kind, reason| Cause { kind, machine: machine.clone(), reason, before };
@@ -178,12 +108,12 @@ impl State {
             }
             Happening::Started { booking, operation } => {
                 let cause = cause(DisturbanceKind::LatePart, DisturbanceCause::LateStart.message());
-                self.started(booking, *operation, at, &cause)
+                self.record_start(booking, *operation, at, &cause)
             }
             Happening::Progress { booking, operation, pieces_good, expected_end, left } => {
                 let cause = cause(DisturbanceKind::Overrun, DisturbanceCause::Overrun.message());
                 let station = self.station(machine)?;
-                let goes_on = left.map_or(0, |left| {
+                let end_of_rest = left.map_or(0, |left| {
                     let work_s = left.work_s.clamp(0, crate::orders::order::OPERATION_MAX_S);
                     let setup_s = station
                         .find(booking, *operation)
@@ -195,7 +125,14 @@ impl State {
                 if *expected_end > 0 {
                     self.note_named_end(*booking, *operation, *expected_end);
                 }
-                self.goes_on(booking, *operation, *pieces_good, goes_on.max(*expected_end), by_count, &cause)
+                self.record_progress(
+                    booking,
+                    *operation,
+                    *pieces_good,
+                    end_of_rest.max(*expected_end),
+                    by_count,
+                    &cause,
+                )
             }
             Happening::Finished {
                 booking,
@@ -216,19 +153,19 @@ impl State {
                     energy_measured: *energy_measured,
                 };
                 let cause = cause(DisturbanceKind::Overrun, DisturbanceCause::LateFinish.message());
-                self.finished(booking, *operation, *pieces_scrapped, done, at, &cause)
+                self.record_finish(booking, *operation, *pieces_scrapped, done, at, &cause)
             }
             Happening::Scrapped { booking, operation, pieces_scrapped, reason } => {
                 let cause = cause(DisturbanceKind::Scrap, super::scrap::reason(&told(reason)));
-                self.scrapped(booking, *operation, *pieces_scrapped, &cause)
+                self.record_scrap(booking, *operation, *pieces_scrapped, &cause)
             }
             Happening::Down { reason, typed_reason, expected_until, .. } => {
                 let reason = stored_text::restored(&told(reason), typed_reason.as_ref());
-                self.goes_down(*expected_until, &cause(DisturbanceKind::Breakdown, reason));
+                self.record_breakdown(*expected_until, &cause(DisturbanceKind::Breakdown, reason));
                 Ok(())
             }
             Happening::Up => {
-                self.comes_up(
+                self.record_recovery(
                     at,
                     &cause(DisturbanceKind::Breakdown, DisturbanceCause::MachineBack.message()),
                 );
@@ -287,11 +224,17 @@ impl State {
         here || (step.is_planned() && step.left.contains(reporter))
     }
 
-    fn started(&mut self, id: &BookingId, operation: u32, at: i64, cause: &Cause) -> Result<(), Refusal> {
+    fn record_start(
+        &mut self,
+        id: &BookingId,
+        operation: u32,
+        at: i64,
+        cause: &Cause,
+    ) -> Result<(), Refusal> {
         let booking = self.known_to(&cause.machine, id, operation)?;
         self.are_there_still(&cause.machine, booking, operation, at)?;
         let machines = self.begin(&cause.machine, id, operation, at)?;
-        self.give_way(machines, [*id].into(), cause);
+        self.resolve_conflicts(machines, [*id].into(), cause);
         Ok(())
     }
 
@@ -396,7 +339,7 @@ impl State {
         }
     }
 
-    fn goes_on(
+    fn record_progress(
         &mut self,
         id: &BookingId,
         operation: u32,
@@ -424,7 +367,7 @@ impl State {
         Ok(())
     }
 
-    fn finished(
+    fn record_finish(
         &mut self,
         id: &BookingId,
         operation: u32,
@@ -479,7 +422,7 @@ impl State {
             o.phase = Phase::Done;
         });
         machines.insert(place.machine);
-        self.give_way(machines, [*id].into(), cause);
+        self.resolve_conflicts(machines, [*id].into(), cause);
         Ok(())
     }
 
@@ -497,7 +440,7 @@ impl State {
         });
     }
 
-    fn goes_down(&mut self, until: i64, cause: &Cause) {
+    fn record_breakdown(&mut self, until: i64, cause: &Cause) {
         let latest = self.now + crate::orders::order::AHEAD_MAX_S;
         let until = if until > self.now { until.min(latest) } else { self.now + DOWN_UNKNOWN_S };
         let down = self.stations().get(&cause.machine).and_then(|station| station.down.as_ref());
@@ -507,7 +450,7 @@ impl State {
         self.wait_until(until, Some(down), cause);
     }
 
-    fn comes_up(&mut self, at: i64, cause: &Cause) {
+    fn record_recovery(&mut self, at: i64, cause: &Cause) {
         let (machine, now) = (&cause.machine, self.now);
         let down = self.stations().get(machine).and_then(|station| station.down.as_ref());
         let since = down.map(|down| down.since);
@@ -569,16 +512,8 @@ impl State {
             self.put_booking(booking);
             bookings.insert(id);
         }
-        self.give_way([machine.clone()].into(), bookings, cause);
+        self.resolve_conflicts([machine.clone()].into(), bookings, cause);
     }
-}
-
-/// Whether a machine that went down is up again by the time that this is told: so its agent says, or tells the end in the same
-/// report. A plant that was cut off tells both hours late, and no work need leave the machine any more.
-fn is_over(event: &Event, later: &[Event]) -> bool {
-    let Happening::Down { is_over, .. } = event.what else { return false };
-    let comes_up = |later: &Event| later.machine == event.machine && later.what == Happening::Up;
-    is_over || later.iter().any(comes_up)
 }
 
 /// Whether what begins or ends at `at` is so little late that it takes nobody's time.

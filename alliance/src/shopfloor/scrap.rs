@@ -68,7 +68,7 @@ pub(super) fn reason(reported: &str) -> Message {
 impl State {
     /// Pieces are lost. Where none is left, new ones go through the whole route. Else those that were in hand go through the
     /// operation once more, and those that were done stay so.
-    pub(crate) fn scrapped(
+    pub(crate) fn record_scrap(
         &mut self,
         id: &BookingId,
         operation: u32,
@@ -105,7 +105,7 @@ impl State {
         // Nobody makes new ones in a time that has passed.
         machines.extend(untold.into_iter().filter_map(|k| self.make_anew(id, k, cause)));
         places.iter().for_each(|(machine, k)| self.spend(machine, id, *k));
-        self.give_way(machines, [*id].into(), cause);
+        self.resolve_conflicts(machines, [*id].into(), cause);
         Ok(())
     }
 

@@ -144,7 +144,7 @@ impl State {
             unless_empty(self.holidays.image()).map(Extension::HolidayTables),
             unless_empty(self.vat.image()).map(Extension::VatTables),
             unless_empty(self.slots.image()).map(Extension::SlotTables),
-            unless_empty(self.dossiers.image()).map(Extension::Dossiers),
+            unless_empty(self.outcomes.image()).map(Extension::OutcomeTables),
             unless_empty(self.overtime.image()).map(Extension::OvertimeTables),
             unless_empty(self.risks.image()).map(Extension::RiskTables),
             unless_empty(self.supplies.image()).map(Extension::SupplyTables),
@@ -163,7 +163,7 @@ impl State {
 
     /// The state that an image was taken of.
     pub fn from_image(mut image: Image) -> State {
-        let (mut holidays, mut vat, mut slots, mut dossiers, mut overtime, mut risks) = Default::default();
+        let (mut holidays, mut vat, mut slots, mut outcomes, mut overtime, mut risks) = Default::default();
         let (mut supplies, mut reminders) = Default::default();
         let mut agreements = Default::default();
         let mut feeds = Default::default();
@@ -174,7 +174,7 @@ impl State {
                 Extension::HolidayTables(tables) => holidays = tables.clone(),
                 Extension::VatTables(tables) => vat = tables.clone(),
                 Extension::SlotTables(tables) => slots = tables.clone(),
-                Extension::Dossiers(tables) => dossiers = tables.clone(),
+                Extension::OutcomeTables(tables) => outcomes = tables.clone(),
                 Extension::OvertimeTables(tables) => overtime = tables.clone(),
                 Extension::RiskTables(tables) => risks = tables.clone(),
                 Extension::SupplyTables(tables) => supplies = tables.clone(),
@@ -210,7 +210,7 @@ impl State {
             idempotency: idempotency::Tables::load(&mut image),
             access: people::access::Tables::load(&mut image.access),
             fulfilment: fulfilment::Tables::load(&mut image.fulfilment),
-            dossiers: fulfilment::Dossiers::load(&mut dossiers),
+            outcomes: fulfilment::OutcomeTables::load(&mut outcomes),
             overtime: crate::overtime::Tables::load(&mut overtime),
             indications: learning::indication::Tables::load(&mut indications),
             risks: learning::risks::Tables::load(&mut risks),

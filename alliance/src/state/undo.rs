@@ -47,7 +47,7 @@ rollback! {
         policy: Arc<Policy>, catalogue: Option<Arc<Catalogue>>, optimisation: Option<Optimisation>,
     }
     tables {
-        holidays, vat, slots, dossiers, overtime, risks, supplies, reminders, agreements, reports,
+        holidays, vat, slots, outcomes, overtime, risks, supplies, reminders, agreements, reports,
         capacity, orders, schedule, shopfloor, ledger, people, access, fulfilment, parts, learning, documents, notifications,
         idempotency, own, feeds, indications,
     }

@@ -6,16 +6,17 @@ use crate::base::id::BookingId;
 use crate::base::window::LATEST;
 use crate::orders::booking::Booking;
 use crate::orders::order::Order;
-use crate::state::State;
+use crate::state::{Regime, State};
 
 #[doc(hidden)]
 impl State {
     /// Whether an order's promise is for its arrival. `lot` is one of its lots, once it is placed.
     pub fn promises_arrival(&self, order: &Order, lot: Option<BookingId>) -> bool {
         order.supplies().delivery
-            && match lot.filter(|id| self.ask_is_fair(*id)) {
-                Some(id) => self.has_lines(id),
-                None => self.prices_by_lines(),
+            && match lot.map(|id| self.regime(id)) {
+                Some(Regime::Current) => true,
+                Some(Regime::FairOnly) => false,
+                Some(Regime::LinesOnly | Regime::Basic) | None => self.prices_by_lines(),
             }
     }
 

@@ -9,7 +9,7 @@ use crate::base::id::BookingId;
 use crate::orders::agreement::SharedDelivery;
 use crate::orders::booking::{Booking, Status};
 use crate::orders::order::Order;
-use crate::state::State;
+use crate::state::{BookingRule, State};
 use std::cmp::Ordering;
 use std::sync::Arc;
 
@@ -113,7 +113,7 @@ impl State {
     }
 
     /// Follows a change of a lot that shares a delivery. One that `has_moved` joins the orders at its new plant.
-    pub(super) fn follow_delivery(&mut self, lot: &Booking, has_moved: bool) {
+    pub(super) fn reconcile_delivery(&mut self, lot: &Booking, has_moved: bool) {
         if has_moved && let Some(joined) = self.delivery_for(lot, lot.promise.by) {
             let fen = joined.fen.max(self.promised_supplies(lot).delivery_fen);
             if fen < self.delivery_pay_fen(lot) && joined.payer != lot.id.whole() {
@@ -168,7 +168,7 @@ impl State {
         };
 
         self.bookings_by_purchase(&lot.order)
-            .filter(|other| other.id != lot.id.whole() && self.has_lines(other.id))
+            .filter(|other| other.id != lot.id.whole() && self.applies(BookingRule::SharedDelivery, other.id))
             .chain(self.bookings().get(&lot.id.whole()))
             .filter(goes_along)
             .find_map(|other| self.joined_with(other, lot, by))

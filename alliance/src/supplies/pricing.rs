@@ -7,7 +7,7 @@ use crate::base::refusal::Refusal;
 use crate::orders::booking::Booking;
 use crate::orders::order::Order;
 use crate::schedule::rules::conflict;
-use crate::state::State;
+use crate::state::{BookingRule, State};
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -54,7 +54,11 @@ impl State {
 
     /// Those of them that are part of the operation's own charge: none, if the booking has price lines.
     pub(crate) fn supplies_in_charge(&self, lot: &Booking, k: usize) -> PricedSupplies {
-        if self.has_lines(lot.id) { PricedSupplies::default() } else { self.agreed_supplies(lot, k) }
+        if self.applies(BookingRule::SupplyLines, lot.id) {
+            PricedSupplies::default()
+        } else {
+            self.agreed_supplies(lot, k)
+        }
     }
 
     /// The least that an operation's supplies cost, however few pieces there are.
@@ -157,7 +161,7 @@ impl State {
     }
 
     /// Takes today's prices for the operations that are at another plant than before.
-    pub(crate) fn follow_supplies(&mut self, lot: &Booking) {
+    pub(crate) fn reprice_moved_supplies(&mut self, lot: &Booking) {
         let Some(old) = self.supplies.lots.get(&lot.id) else { return };
         let mut row = LotSupplies::clone(old);
         for (k, (step, agreed)) in lot.steps.iter().zip(&mut row.operations).enumerate() {
@@ -175,7 +179,7 @@ impl State {
                 let priced =
                     listed.or_else(|| self.with_agreed_delivery(lot, k, plant)).unwrap_or(agreed.priced);
                 let mut rates = self.used_rates(&lot.order, k, plant);
-                if self.agreement(lot.id).is_some() {
+                if self.applies(BookingRule::KeepsDeliveryRate, lot.id) {
                     rates.delivery = rates.delivery.or(agreed.rates.delivery.take());
                 }
                 *agreed = AgreedSupplies { plant: plant.clone(), priced, rates };
@@ -188,7 +192,7 @@ impl State {
             self.supplies.lots.put(lot.id, Arc::new(row));
         }
         if self.shares_delivery(lot.id) {
-            self.follow_delivery(lot, has_moved);
+            self.reconcile_delivery(lot, has_moved);
         }
     }
 

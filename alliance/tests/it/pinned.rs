@@ -249,7 +249,7 @@ fn the_constants_of_format_18_never_change() {
         "base/id.rs" { OWN_BIT = 1 << 63, OWN_LOT = u8::MAX }
         "documents/rules.rs" { QUOTATIONS_MAX = 20_000 }
         "fulfilment/company.rs" { FEISHU_PATH = "/open-apis/bot/v2/hook/" }
-        "fulfilment/dossiers.rs" { POLICY = 0 }
+        "fulfilment/outcome_record.rs" { POLICY = 0 }
         "fulfilment/rules/fair/inspection.rs" { ROUNDING_FEN = 99 }
         "fulfilment/rules/fair/journal.rs" { MOVEMENTS_MAX = 400 }
         "fulfilment/waypoint.rs" { OFF_ACCOUNT = u32::MAX }

@@ -77,13 +77,13 @@ impl Running {
     /// Own work that interrupts the lot costs a second setup. Until it starts, a change of open time can avoid that.
     fn update_setup(&mut self, station: &Station, now: i64) {
         if self.has_second_setup {
-            if station.spans_own_work(Window::new(self.start, now)) {
+            if station.spans_teardown(Window::new(self.start, now)) {
                 return;
             }
             self.work.add(now, -self.setup_s);
         }
         self.has_second_setup = self.work.end().is_some_and(|end| {
-            end > self.tolerated_end && station.spans_own_work(Window::new(self.start, end))
+            end > self.tolerated_end && station.spans_teardown(Window::new(self.start, end))
         });
         if self.has_second_setup {
             self.work.add(now, self.setup_s);

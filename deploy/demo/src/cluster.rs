@@ -30,7 +30,7 @@ const ATTEMPT_WAIT: Duration = Duration::from_secs(5);
 const DEMO_SETTINGS: [(&str, &str); 4] =
     [("demo", "true"), ("solver-priority", "normal"), ("solver-threads", "1"), ("backups", "nodes")];
 /// The format of log and snapshots before the newest one.
-pub const FORMER_FORMAT: u32 = 18;
+pub const FORMER_FORMAT: u32 = 19;
 
 /// Where a node stands.
 #[derive(Clone, Debug)]

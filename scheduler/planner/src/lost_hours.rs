@@ -164,7 +164,7 @@ fn lack_of_time(station: &Station, lot: &Booking, k: usize, useful: Window) -> O
         let ends_in_time = |open: Window| {
             Occupation { start: open.start, ..work }
                 .end_in(&station.open, 0)
-                .is_some_and(|end| end <= until && !station.spans_own_work(Window::new(open.start, end)))
+                .is_some_and(|end| end <= until && !station.spans_teardown(Window::new(open.start, end)))
         };
         until - from >= work.work_s && station.open.between(ceil_tick(from), until).any(ends_in_time)
     };

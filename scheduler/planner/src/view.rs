@@ -18,8 +18,8 @@ use millpool_alliance::registry::{Machine, Plant, Policy};
 use millpool_alliance::supplies::{PricedSupplies, Supplies};
 use millpool_alliance::table::Table;
 use millpool_alliance::{
-    Booking, BookingId, Caller, Command, Entry, Format, MachineId, Move, Obstacle, Operation, Order, Outcome,
-    Place, PlanFigures, PlanKind, PlantId, PrincipalId, Refusal, State, Step, Terms,
+    Booking, BookingId, Caller, Command, Entry, Feature, MachineId, Move, Obstacle, Operation, Order,
+    Outcome, Place, PlanFigures, PlanKind, PlantId, PrincipalId, Refusal, State, Step, Terms,
 };
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -52,8 +52,8 @@ impl<'a> View<'a> {
         fn now() -> i64;
         fn revision() -> u64;
         fn plan_revision() -> u64;
-        fn format() -> Format;
-        fn follows_floor() -> bool;
+        fn has(feature: Feature) -> bool;
+        fn tracks_floor() -> bool;
 
         // Capacity.
         fn policy() -> &'a Policy;

@@ -5,7 +5,7 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use millpool_alliance::fulfilment::Rules;
 use millpool_alliance::people::{Credential, Person, login};
 use millpool_alliance::registry::{Policy, Role};
-use millpool_alliance::{Command, Format, PrincipalId, State};
+use millpool_alliance::{Command, Feature, PrincipalId, State};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -40,7 +40,7 @@ impl Invitation {
         };
         while core.clock.now_s() < self.credential.expires_at && is_needed() {
             if core.consensus.leadership().is_ready
-                && core.consensus.with_view(|view| view.state.0.format() >= Format::V16)
+                && core.consensus.with_view(|view| view.state.0.has(Feature::People))
             {
                 let person = Person {
                     company: Some(PrincipalId::trusted(api::ALLIANCE)),
@@ -63,7 +63,7 @@ impl Invitation {
 /// Turns on the recommended rules, if the alliance lacks them and has no bookings.
 fn preset(state: &State) -> Option<Command> {
     let is_new =
-        state.format() >= Format::V17 && state.policy().fulfilment.is_none() && state.bookings().is_empty();
+        state.has(Feature::Fulfilment) && state.policy().fulfilment.is_none() && state.bookings().is_empty();
     let mut rules = Rules::recommended();
     rules.webhook_origins.push("https://open.feishu.cn".into());
     let policy = Policy { fulfilment: Some(Arc::new(rules)), ..state.policy().clone() };

@@ -196,7 +196,7 @@ fn any_own_step(r: &mut Rng) -> own::OwnStep {
         shares_setup: r.chance(50),
         setup_family: any_text(r),
         machines_max: any_u32(r),
-        needs: few(r, |r| own::Need { resource: any_text(r), is_setup_only: r.chance(50) }),
+        needs: few(r, |r| own::ToolRequirement { resource: any_text(r), is_setup_only: r.chance(50) }),
         whole_cycles: r.chance(50),
         is_carrier: r.chance(50),
         number: any_text(r),

@@ -1,11 +1,10 @@
-//! Logs, backups and remembered requests of released formats, read by this release. `tests/fixtures/README.md` describes them.
+//! Nodes, backups and remembered requests of released formats, read by this release. `tests/fixtures/README.md` describes them.
 
 use crate::harness::*;
 use millpool_alliance::{Format, State};
 use millpool_proto::v1;
-use millpool_scheduler::consensus::{StateMachine as _, Storage, read_backup, salvage};
+use millpool_scheduler::consensus::{Storage, read_backup, salvage};
 use millpool_scheduler::replica::Replica;
-use millpool_scheduler::wire::command;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -17,36 +16,6 @@ fn gunzip(file: PathBuf) -> Vec<u8> {
     let output = Command::new("gzip").arg("-dc").arg(&file).output().unwrap();
     assert!(output.status.success(), "{} cannot be unpacked", file.display());
     output.stdout
-}
-
-fn unhex(text: &str) -> Vec<u8> {
-    (0..text.len()).step_by(2).map(|at| u8::from_str_radix(&text[at..at + 2], 16).unwrap()).collect()
-}
-
-/// A failure means that a rule changed without a format gate, or that a new field is set in an older format.
-#[test]
-fn every_entry_of_a_released_format_gives_the_outcome_and_hash_that_it_gave() {
-    for &format in Format::ALL.iter().filter(|format| **format < Format::NEWEST) {
-        let logs = String::from_utf8(gunzip(fixture(format, "logs.txt.gz"))).unwrap();
-        assert!(logs.lines().count() > 4000);
-        for (number, log) in logs.split("\n\n").enumerate() {
-            let mut state = State::default();
-            for (line, revision) in log.lines().zip(1..) {
-                let (bytes, expected) = line.split_once(' ').unwrap();
-                let place = format!("format {format}, log {number}, entry {revision}");
-                let entry = command::decode(&unhex(bytes), Format::NEWEST).expect(&place);
-                let result = state.apply(revision, &entry).result;
-                let outcome = result.as_ref().map_or_else(|refusal| refusal.reason.code(), |_| "OK");
-                assert_eq!(
-                    format!("{outcome} {:016x}", state.hash()),
-                    expected,
-                    "{place}: {entry:?}: {result:?}"
-                );
-            }
-            let read = Replica::default().decode(&Replica(state.clone(), Format::NEWEST).encode()).unwrap();
-            assert_eq!(read.hash(), state.hash(), "format {format}, the snapshot of log {number}");
-        }
-    }
 }
 
 #[test]

@@ -10,7 +10,8 @@ use millpool_scheduler::wire;
 pub fn faults(before: &State, entry: &Entry, outcome: &Outcome, state: &State) -> Vec<String> {
     let mut found = Vec::new();
 
-    for id in outcome.changes.bookings.keys().filter(|id| id.lot() == 0 && state.sheet(**id).is_some()) {
+    for id in outcome.changes.bookings.keys().filter(|id| id.lot() == 0 && state.price_lines(**id).is_some())
+    {
         let lots = state.lots(id);
         let Some(whole) = Whole::of(&lots) else { continue };
         let faults = [other_maximum(state, whole), credit_on_supplies(state, whole)];
@@ -38,7 +39,7 @@ fn credit_on_supplies(state: &State, whole: Whole<'_>) -> Option<String> {
     let most_bp = Some(bill.promise.terms.late_credit_max_bp).filter(|bp| *bp > 0).map_or(10_000, i64::from);
 
     let mut most_fen = 0;
-    for line in &state.sheet(whole.first.id)?.lines {
+    for line in &state.price_lines(whole.first.id)?.lines {
         if line.kind == LineKind::Overtime {
             most_fen += line.most_fen;
         } else if line.kind.is_work() {
@@ -50,7 +51,7 @@ fn credit_on_supplies(state: &State, whole: Whole<'_>) -> Option<String> {
 
 fn other_preview(before: &State, entry: &Entry, state: &State) -> Option<String> {
     let Command::Cancel { booking, .. } = &entry.command else { return None };
-    if entry.caller.role != Role::Buyer || state.sheet(*booking).is_none() {
+    if entry.caller.role != Role::Buyer || state.price_lines(*booking).is_none() {
         return None;
     }
 

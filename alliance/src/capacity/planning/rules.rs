@@ -214,7 +214,7 @@ impl State {
                 if self.own_work_breaks_setup() && !blocking.unblock {
                     // No planned lot is exempt from a new block, even at night. `reopen` recalculates the rest.
                     self.edit_station(id, |s| {
-                        s.own_work = Windows::union(s.own_work.iter().chain(windows.iter()).copied())
+                        s.set_teardowns(Windows::union(s.teardowns().iter().chain(windows.iter()).copied()))
                     });
                 }
                 changed.insert(id.clone());
@@ -241,7 +241,7 @@ impl State {
             let kind = DisturbanceKind::OfferWithdrawn;
             let cause = Cause { kind, machine: machine.clone(), reason: reason.clone(), before };
             let kept_waiting = self.displace_kept_waiting(&cause);
-            self.give_way([machine].into(), kept_waiting, &cause);
+            self.resolve_conflicts([machine].into(), kept_waiting, &cause);
             self.retime_running(&cause);
         }
         self.lost_since(before)

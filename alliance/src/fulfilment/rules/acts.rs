@@ -83,9 +83,10 @@ impl State {
                 state.propose_price(act.booking, act.subject, fen_per_piece);
             }
 
-            state
-                .take_fair_step(t, subject, act, layout)
-                .unwrap_or_else(|| state.take_step(t, subject, act, layout))
+            match state.regime(t.booking) {
+                Regime::Current | Regime::FairOnly => state.take_fair_step(t, subject, act, layout),
+                Regime::LinesOnly | Regime::Basic => state.take_basic_step(t, subject, act, layout),
+            }
         })?;
 
         self.note_readiness(act);
@@ -136,12 +137,14 @@ impl State {
         self.edit_traveller(booking, edit).unwrap_or_else(|| Err(unknown()))
     }
 
-    /// The names of the steps that a party can take on a subject, as the command line has them; None under the frozen rules.
+    /// The names of the steps that a party can take on a subject, as the command line has them; None under the basic rules.
     fn open_steps(&self, t: &Traveller, party: &Party, id: u32) -> Option<Vec<String>> {
+        self.outcome_record(t.booking)?;
+
         let released = self.actions(t, party, id).into_iter().map(|action| format!("{action:?}"));
         let all =
             released.chain(self.fair_actions(t, party, id).into_iter().map(|action| format!("{action:?}")));
-        self.is_fair(t.booking).then(|| all.map(|name| dashed(&name)).collect())
+        Some(all.map(|name| dashed(&name)).collect())
     }
 
     /// Other steps have twice the room of messages, so that chatting cannot block a decline or a rejection.
@@ -175,13 +178,12 @@ impl State {
         Err(Refusal::new(Reason::WrongStatus, message))
     }
 
-    /// Applies a permitted step.
-    fn take_step(
+    /// Applies a permitted step that is the same in every regime.
+    pub(super) fn take_step(
         &mut self,
         t: &mut Traveller,
         subject: Subject,
         act: &Act,
-        layout: &Layout,
     ) -> Result<(), Refusal> {
         match (subject, act.action) {
             (Subject::Job(j), Action::DeclineJob) => {
@@ -213,14 +215,9 @@ impl State {
                 let summary = self.mark_job(&mut t.jobs[j], (revision, first_article_by), act)?;
                 t.log(self.now, act.subject, summary);
             }
-            (Subject::Transfer(x), Action::Send) => self.send(t, x, act)?,
-            (Subject::Transfer(x), _) => self.receive(t, x, act.pieces)?,
-            (Subject::Lot(id), Action::AcceptParts) => self.accept_parts(t, id),
-            (Subject::Lot(id), Action::RejectParts) => self.reject_parts(t, id, act)?,
             (Subject::Lot(id), _) => self.decide_unplaced(t, id, act)?,
-            (Subject::Rejection(r), Action::Remake) => self.make_good(t, r, Remedy::Remake, layout)?,
-            (Subject::Rejection(r), Action::Credit) => self.make_good(t, r, Remedy::Credit, layout)?,
-            (Subject::Rejection(r), _) => self.object(t, r, act)?,
+            // Each regime takes these steps itself.
+            (Subject::Transfer(_) | Subject::Rejection(_), _) => {}
             (Subject::HeldReport(h), Action::ConfirmReport) => self.confirm_report(t, h)?,
             (Subject::HeldReport(h), _) => self.discard_report(t, h),
         }

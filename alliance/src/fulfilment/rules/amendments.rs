@@ -52,7 +52,7 @@ impl State {
             t.log(state.now, 0, msg!("event-amended", "The order was amended"));
             was.lots.iter().for_each(|old| state.review_short_times(t, old));
             if !keeps_lots {
-                was.lots.iter().for_each(|old| state.follow_replaced(t, old));
+                was.lots.iter().for_each(|old| state.reconcile_replaced_lot(t, old));
                 t.lots.truncate(state.lots(&t.booking).len());
                 while let Some(held) = t.held.len().checked_sub(1) {
                     state.discard_report(t, held);
@@ -73,7 +73,7 @@ impl State {
         }
     }
 
-    fn follow_replaced(&mut self, t: &mut Traveller, old: &Booking) {
+    fn reconcile_replaced_lot(&mut self, t: &mut Traveller, old: &Booking) {
         let new = self.bookings().get(&old.id).cloned();
         let new = new.as_ref();
         self.end_moved_jobs(
@@ -92,8 +92,8 @@ impl State {
         }
         let (buyer, tracked) = (t.account(), t.lot_mut(old.id));
         // Whoever bore the extra cost of a stand-in still does.
-        let is_reduced =
-            self.agreement(old.id).is_some() && new.is_some_and(|new| new.order.is_within(&old.order));
+        let is_reduced = self.applies(BookingRule::KeepsLiability, old.id)
+            && new.is_some_and(|new| new.order.is_within(&old.order));
         *tracked = TrackedLot {
             debts: if is_reduced { std::mem::take(&mut tracked.debts) } else { Vec::new() },
             id: tracked.id,
@@ -101,10 +101,10 @@ impl State {
             payouts: std::mem::take(&mut tracked.payouts),
             ..TrackedLot::default()
         };
-        if self.is_fair(old.id) {
-            self.follow_amended_stock(t, old);
-        } else {
-            self.follow_amended_legs(t, old);
+
+        match self.regime(old.id) {
+            Regime::Current | Regime::FairOnly => self.reconcile_amended_stock(t, old),
+            Regime::LinesOnly | Regime::Basic => self.reconcile_amended_legs(t, old),
         }
     }
 }

@@ -14,8 +14,10 @@ impl State {
         let member_of = |machine| self.owner_of(machine).map(|owner| Account::Member(owner.member));
         let (traveller, buyer) = (self.traveller(lot.id), Account::Buyer(lot.buyer.clone()));
         let liable = traveller.and_then(|t| t.lots.get(usize::from(lot.id.lot()))?.liable.clone());
-        let delays =
-            self.dossier(lot.id).and_then(|it| it.lot(lot.id)).map(|record| record.delays_at(self.now));
+        let delays = self
+            .outcome_record(lot.id)
+            .and_then(|it| it.lot(lot.id))
+            .map(|record| record.delays_at(self.now));
         let longest = delays.into_iter().flatten().max_by_key(|delay| delay.seconds).map(|delay| delay.party);
         let party = lot.disturbances.last().map_or(longest.clone(), |last| {
             let member = member_of(&last.machine);

@@ -42,7 +42,7 @@ impl State {
             && self.fulfilment_rules().webhook_origins.iter().any(is_below)
     }
 
-    pub(super) fn put_company(&mut self, caller: &Caller, mut company: Company) -> Result<(), Refusal> {
+    pub(crate) fn put_company(&mut self, caller: &Caller, mut company: Company) -> Result<(), Refusal> {
         let account = company.account.clone();
         let exists = match &account {
             Account::Member(id) => self.members().get(id).is_some(),
@@ -225,7 +225,7 @@ impl State {
             .collect();
         for (lot, j) in excluded {
             self.edit_traveller(lot, |state, t| {
-                if state.is_fair(lot) {
+                if state.applies(BookingRule::DeferredFees, lot) {
                     state.defer_fees(lot, t.lot_mut(lot).id, &t.jobs[j].operations);
                 }
                 state.give_up(t, j, EndCause::Amended)
@@ -311,13 +311,13 @@ impl State {
             }
         }
 
-        let is_fair = self.is_fair(t.booking);
+        let awaits_escalation = self.applies(BookingRule::EscalatedDisputes, t.booking);
         let for_operators = |t: &Traveller| {
             t.todos
                 .iter()
                 .filter(|todo| {
                     todo.account == Account::Fee
-                        && !(is_fair && todo.is_waiting && todo.kind == TodoKind::ResolveDispute)
+                        && !(awaits_escalation && todo.is_waiting && todo.kind == TodoKind::ResolveDispute)
                 })
                 .count()
         };
@@ -327,7 +327,7 @@ impl State {
         }
     }
 
-    pub(super) fn note_delivered(
+    pub(crate) fn note_delivered(
         &mut self,
         Delivered { account, channel, number, error }: &Delivered,
     ) -> Result<(), Refusal> {

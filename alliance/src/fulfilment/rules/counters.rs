@@ -201,7 +201,7 @@ impl State {
         let job = &mut t.jobs[j];
         let Some(Counter { times, one_off_fen, extra_fen, .. }) = job.counter.take() else { return Ok(()) };
         check_agreed(act, extra_fen)?;
-        if one_off_fen > 0 && !self.has_lines(job.lot) {
+        if one_off_fen > 0 && !self.applies(BookingRule::OneOffLines, job.lot) {
             self.check_credit_for(&t.buyer, extra_fen + job.one_off_fen - job.one_off_charged_fen)?;
         }
         within("promised_by_s", act.promised_by, 0, LATEST)?;
@@ -267,7 +267,7 @@ impl State {
         }
         // The agreed promise stays unless the work takes longer or has lost its start.
         let is_delayed = moved.iter().any(|k| was.steps[*k as usize].is_planned() && has_passed(*k));
-        if self.agreement(id).is_none() || is_delayed || !lot.order.is_within(&was.order) {
+        if !self.applies(BookingRule::KeepsPromise, id) || is_delayed || !lot.order.is_within(&was.order) {
             t.lot_mut(id).repromise_by = if act.promised_by == 0 { LATEST } else { act.promised_by };
         }
         t.log(

@@ -41,7 +41,7 @@ impl State {
     }
 
     pub(super) fn job_pay_fen(&self, job: &Job) -> Option<i64> {
-        let fen: Option<i64> = match self.sheet(job.lot) {
+        let fen: Option<i64> = match self.price_lines(job.lot) {
             // A one-off cost gets its line after its job.
             Some(_) => Some(
                 self.job_lines(job)
@@ -93,7 +93,7 @@ impl State {
             || was.steps[0].is_unbegun(self.now);
         let is_repeated = lot.is_remake
             || was.steps[0].is_planned() && was.steps.iter().any(|step| step.pieces_scrapped > 0);
-        if gives_cause || is_repeated || !self.has_lines(lot.id) {
+        if gives_cause || is_repeated || !self.applies(BookingRule::PaysBoughtBlanks, lot.id) {
             return 0;
         }
 
@@ -103,7 +103,7 @@ impl State {
     }
 
     fn carried_blanks(&self, job: &Job) -> Option<i64> {
-        Some(self.dossier(job.lot)?.mark(job.id, MarkKind::BoughtBlanks)?.other.into())
+        Some(self.outcome_record(job.lot)?.mark(job.id, MarkKind::BoughtBlanks)?.other.into())
     }
 
     /// The blanks that a lot begins with. A cancelled one lacks those that an amendment had added, and that were not bought yet.
@@ -121,7 +121,10 @@ impl State {
 
     /// Notes the bought blanks that the amended lots use, because their plant gets a new review time.
     pub(crate) fn carry_blanks_over(&mut self, before: &State, id: BookingId) {
-        let Some(t) = self.traveller(id).filter(|_| self.has_lines(id)).cloned() else { return };
+        let Some(t) = self.traveller(id).filter(|_| self.applies(BookingRule::PaysBoughtBlanks, id)).cloned()
+        else {
+            return;
+        };
         let old = before.lots(&id);
         let mut left: Vec<i64> = old.iter().map(|lot| before.bought_blanks(lot)).collect();
 

@@ -14,7 +14,8 @@ fn unfinished(lot: &Booking, job: &Job) -> Vec<u32> {
 impl State {
     pub(super) fn check_fixable(&self, act: &Act, fen_per_piece: Option<i64>) -> Result<(), Refusal> {
         let lot = self.traveller(act.booking).and_then(|t| self.bookings().get(&t.job(act.subject)?.lot));
-        let is_fixable = lot.is_some_and(|lot| self.has_lines(lot.id) && !lot.is_remake);
+        let is_fixable =
+            lot.is_some_and(|lot| self.applies(BookingRule::FixedPrices, lot.id) && !lot.is_remake);
 
         fen_per_piece.filter(|_| !is_fixable).map_or(Ok(()), |fen| Err(not_fixable(fen)))
     }

@@ -19,10 +19,10 @@ pub(crate) fn check(state: &State, found: &mut Vec<String>) {
         for lot in &lots {
             if lot.order.is_slot() {
                 require(slots::is_in_place(lot), "its slot has moved without a disturbance");
-            } else if state.is_fair(lot.id) {
+            } else if let Regime::Current | Regime::FairOnly = state.regime(lot.id) {
                 state.check_pieces(t, lot, &mut require);
             } else {
-                frozen::check_custody(state, t, lot, &mut require);
+                legacy::check_custody(state, t, lot, &mut require);
             }
             for (step, k) in lot.steps.iter().zip(0..).filter(|_| lot.status != Status::Cancelled) {
                 let plants: Vec<_> = t

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 pub(super) const MATERIAL_MISSED_MAX: u32 = 3;
 
 impl State {
-    pub(super) fn follow_jobs(&self, t: &mut Traveller, lot: &Booking) {
+    pub(super) fn reconcile_jobs(&self, t: &mut Traveller, lot: &Booking) {
         let current = |t: &Traveller| -> Vec<usize> {
             (0..t.jobs.len()).filter(|j| t.jobs[*j].lot == lot.id && t.jobs[*j].is_current()).collect()
         };
@@ -28,7 +28,7 @@ impl State {
             first.one_off_fen = answer.one_off_fen;
         }
         for j in current(t) {
-            self.follow_job(t, j, lot);
+            self.reconcile_job(t, j, lot);
             let job = &t.jobs[j];
             if j >= known && job.stage == JobStage::Provisional {
                 let (id, plant) = (job.id, self.plant_name(&job.plant));
@@ -95,11 +95,11 @@ impl State {
         }
     }
 
-    fn follow_job(&self, t: &mut Traveller, j: usize, lot: &Booking) {
+    fn reconcile_job(&self, t: &mut Traveller, j: usize, lot: &Booking) {
         let is_on_its_way = self.location(t, lot).plant.as_ref() == Some(&t.jobs[j].plant);
         // All plants are asked for a remake at once, so that the buyer can send its material early.
-        let is_urgent =
-            self.owes_remake(t, &t.jobs[j]) || lot.is_remake && self.follows_floor() && self.is_fair(lot.id);
+        let is_urgent = self.owes_remake(t, &t.jobs[j])
+            || lot.is_remake && self.tracks_floor() && self.applies(BookingRule::UrgentRemakes, lot.id);
         let (job, options) = (&mut t.jobs[j], lot.order.options.as_deref());
         job.pay_fen = self.job_pay_fen(job).unwrap_or(job.pay_fen);
         let needs_approval = options.is_some_and(|options| options.first_article)
@@ -327,7 +327,7 @@ impl State {
             machines.extend(self.displace(&id, k, cause));
         }
         if let Some(cause) = last {
-            self.give_way(machines, [id].into(), &cause);
+            self.resolve_conflicts(machines, [id].into(), &cause);
         }
     }
 

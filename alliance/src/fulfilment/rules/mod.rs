@@ -1,4 +1,4 @@
-//! The fulfilment rules. The files here apply to every booking. What happens when a job goes wrong is in `fair`, or in `frozen` for
+//! The fulfilment rules. The files here apply to every booking. What happens when a job goes wrong is in `fair`, or in `legacy` for
 //! an alliance that has not turned fair outcomes on. Throughout, `t` is a traveller and `j` the index of one of its jobs.
 
 mod access;
@@ -9,13 +9,14 @@ mod companies;
 mod counters;
 mod delivery_notes;
 mod earning;
+mod events;
 mod fair;
 mod feeds;
 mod fixed_prices;
-mod frozen;
 mod inbox;
 mod invariants;
 mod jobs;
+mod legacy;
 mod membership;
 mod pay;
 mod placement;
@@ -40,6 +41,7 @@ pub use fair::OrderStage;
 #[cfg(feature = "planted")]
 pub(crate) use fair::faults;
 pub(crate) use invariants::check;
+pub(crate) use reports::{check_time, milestone};
 
 pub use plant_record::PlantRecord;
 pub use transfers::Whereabouts;
@@ -58,7 +60,8 @@ use crate::orders::lots::Whole;
 use crate::orders::order::Order;
 use crate::orders::price;
 use crate::schedule::rescheduling::Cause;
-use crate::state::State;
+use crate::shopfloor::reports::CountSource;
+use crate::state::{BookingRule, Regime, State};
 use millpool_messages::{Message, msg};
 use std::sync::Arc;
 
@@ -71,23 +74,6 @@ impl State {
     /// The traveller of a lot's booking.
     pub fn traveller(&self, lot: BookingId) -> Option<&Arc<Traveller>> {
         self.fulfilment.travellers.get(&lot.whole())
-    }
-
-    pub(crate) fn fulfil(&mut self, caller: &Caller, command: Fulfil) -> Result<Reply, Refusal> {
-        self.require(Feature::Fulfilment, "fulfilment")?;
-        match command {
-            Fulfil::Act(act, layout) => match self.as_fair_act(&act) {
-                Some(act) => self.act_fairly(caller, &act)?,
-                None => self.act(caller, &act, &layout, None)?,
-            },
-            Fulfil::PutCompany(company) => self.put_company(caller, company)?,
-            Fulfil::Report(report) => self.report_dated(caller, report)?,
-            Fulfil::Unplaced(unplaced) => self.note_unplaced(&unplaced)?,
-            Fulfil::Delivered(delivered) => self.note_delivered(&delivered)?,
-            Fulfil::BookSlot(request) => return self.book_slot(caller, request),
-            Fulfil::PutHourly(hourly) => self.put_hourly(caller, hourly)?,
-        }
-        Ok(Reply::Stored)
     }
 
     /// Edits a copy of a traveller and stores it; None if the booking has none. Calls must not nest.

@@ -27,28 +27,6 @@ impl State {
         })
     }
 
-    /// Charges the one-off costs of a lot's jobs that are finished, or that the buyer has dropped, unless they are price lines.
-    pub(super) fn charge_one_offs(&mut self, t: &mut Traveller, lot: &Booking) {
-        if self.has_lines(lot.id) {
-            return;
-        }
-
-        for job in
-            t.jobs.iter_mut().filter(|job| job.lot == lot.id && job.one_off_fen > job.one_off_charged_fen)
-        {
-            let is_dropped_by_buyer = matches!(job.end_cause, Some(EndCause::Cancelled | EndCause::Amended));
-            if job.stage == JobStage::Finished || is_dropped_by_buyer {
-                self.charge_one_off(
-                    lot,
-                    job.first(),
-                    job.member.clone(),
-                    job.one_off_fen - job.one_off_charged_fen,
-                );
-                job.one_off_charged_fen = job.one_off_fen;
-            }
-        }
-    }
-
     /// Attributes a rise of a lot's cost above its promise.
     pub(super) fn assign_debt(&self, t: &mut Traveller, lot: &Booking, gap_fen: i64) {
         let rise_fen = gap_fen - t.lot_mut(lot.id).debts.iter().map(|debt| debt.fen).sum::<i64>();
@@ -71,7 +49,7 @@ impl State {
 
     /// The member whose pieces were last rejected, or else scrapped.
     fn last_at_fault(&self, t: &Traveller) -> Option<Account> {
-        if let Some(loss) = self.dossier(t.booking).and_then(|dossier| dossier.losses.last()) {
+        if let Some(loss) = self.outcome_record(t.booking).and_then(|outcome| outcome.losses.last()) {
             return Some(loss.payer.clone());
         }
         let rejected = t

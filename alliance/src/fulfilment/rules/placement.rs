@@ -160,7 +160,9 @@ impl State {
 
     /// Whether the buyer is asked for material when a lot's booking needs a remake.
     fn sends_for_remake(&self, lot: &Booking) -> bool {
-        self.follows_floor() && self.is_fair(lot.id) && !self.chosen_supplies(lot).material
+        self.tracks_floor()
+            && self.applies(BookingRule::UrgentRemakes, lot.id)
+            && !self.chosen_supplies(lot).material
     }
 
     /// The release with which a new remake of `lot` starts when its material is due. None if the buyer sends none.
@@ -205,13 +207,13 @@ impl State {
         work_fen
             + self
                 .supplies_fen_at(lot, k as usize, &machine.plant)
-                .filter(|_| !self.has_lines(lot.id))
+                .filter(|_| !self.applies(BookingRule::SupplyLines, lot.id))
                 .unwrap_or(0)
     }
 
     /// The supplies that are lines of their own instead.
     pub(super) fn supply_lines_fen(&self, lot: &Booking, k: u32, machine: &MachineId) -> i64 {
-        let station = self.stations().get(machine).filter(|_| self.has_lines(lot.id));
+        let station = self.stations().get(machine).filter(|_| self.applies(BookingRule::SupplyLines, lot.id));
         station.and_then(|it| self.supplies_fen_at(lot, k as usize, &it.machine.plant)).unwrap_or(0)
     }
 
@@ -241,10 +243,14 @@ impl State {
                 + work.trip.quoted_fen
                 + self.supply_lines_fen(lot, k, &rates.owner.machine);
             moved_fen += other.map_or(0, |_| work.machining.quoted_fen);
-            let limit_fen = self.owner_of(to).filter(|_| self.is_fair(lot.id)).and_then(|owner| {
-                let is_own = owner.member == rates.owner.member && self.has_given_up(lot, &owner.member);
-                self.pay_limit_fen(lot.id, k, &owner.member).or(is_own.then_some(work.machining.quoted_fen))
-            });
+            let limit_fen = self
+                .owner_of(to)
+                .filter(|_| self.applies(BookingRule::PayLimits, lot.id))
+                .and_then(|owner| {
+                    let is_own = owner.member == rates.owner.member && self.has_given_up(lot, &owner.member);
+                    self.pay_limit_fen(lot.id, k, &owner.member)
+                        .or(is_own.then_some(work.machining.quoted_fen))
+                });
             let own_fen = priced.unwrap_or(work.machining.quoted_fen);
             new_fen += own_fen.min(limit_fen.unwrap_or(i64::MAX)) + self.supply_lines_fen(lot, k, to);
             new_fen += match previous.replace((to, other.is_some())) {
@@ -260,8 +266,8 @@ impl State {
     #[doc(hidden)]
     pub fn stand_in_budget_fen(&self, lot: &Booking) -> Option<i64> {
         let tracked = self.traveller(lot.id)?.lots.get(usize::from(lot.id.lot()))?;
-        let work_fen = self.sheet(lot.id).map_or(lot.promise.price.total_fen(), |sheet| {
-            sheet
+        let work_fen = self.price_lines(lot.id).map_or(lot.promise.price.total_fen(), |priced| {
+            priced
                 .of(lot.id)
                 .filter(|line| line.kind.rule().limits_stand_ins)
                 .map(|line| line.pay_fen.min(line.most_fen))
@@ -324,7 +330,7 @@ impl State {
             && self.bookings().get(lot).is_some_and(|lot| self.lacks_place(lot, *extra_fen))
     }
 
-    pub(super) fn note_unplaced(&mut self, unplaced: &Unplaced) -> Result<(), Refusal> {
+    pub(crate) fn note_unplaced(&mut self, unplaced: &Unplaced) -> Result<(), Refusal> {
         let extra_fen = unplaced.extra_fen;
         within("extra_fen", extra_fen, 0, AMOUNT_MAX_FEN)?;
         if self.is_news(unplaced) {

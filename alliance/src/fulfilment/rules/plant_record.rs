@@ -40,9 +40,9 @@ impl State {
             let lot = self.bookings().get(&job.lot).filter(|lot| lot.is_open() || lot.over_at >= since);
             let Some(lot) = lot.filter(|lot| !lot.order.is_slot()) else { continue };
             record.jobs_given_back += u32::from(job.end_cause == Some(EndCause::TakenBack));
-            let upheld = |it: &Rejection| match self.dossier(lot.id) {
+            let upheld = |it: &Rejection| match self.outcome_record(lot.id) {
                 Some(_) if it.remedy.is_none() => 0,
-                Some(dossier) if dossier.open_disagreement(it.id).is_some() => 0,
+                Some(outcome) if outcome.open_disagreement(it.id).is_some() => 0,
                 Some(_) => it.pieces - self.overruled(it),
                 None => it.pieces * u32::from(matches!(it.remedy, Some(Remedy::Remake | Remedy::Credit))),
             };
@@ -60,7 +60,7 @@ impl State {
 
     /// Without recorded delays, a late lot counts against each of its plants.
     fn has_made_late(&self, lot: &Booking, job: &Job) -> bool {
-        let Some(record) = self.dossier(lot.id).and_then(|dossier| dossier.lot(lot.id)) else {
+        let Some(record) = self.outcome_record(lot.id).and_then(|outcome| outcome.lot(lot.id)) else {
             return lot.lateness_s() > Some(0);
         };
         let own = record.delays.iter().filter(|delay| delay.party == job.account());

@@ -52,7 +52,7 @@ impl State {
     ) -> Result<(), Refusal> {
         let Rejection { id, pieces, .. } = t.rejections[r];
         t.log(self.now, id, msg!("event-remade", "{pieces} rejected pieces will be made again", pieces));
-        if layout.lots.is_empty() && self.has_lines(t.booking) {
+        if layout.lots.is_empty() && self.applies(BookingRule::OwedRemakes, t.booking) {
             t.log(
                 self.now,
                 id,

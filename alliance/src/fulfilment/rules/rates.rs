@@ -10,7 +10,7 @@ fn rates(machine: &Machine) -> (i64, i64) {
 
 impl State {
     /// Reprices the work on the machines whose rates this entry has changed.
-    pub(crate) fn follow_rates(&mut self, command: &Command) {
+    pub(crate) fn reprice_changed_rates(&mut self, command: &Command) {
         if !matches!(command, Command::PutMachine { .. } | Command::Planning(_))
             || self.travellers().is_empty()
         {
@@ -21,7 +21,7 @@ impl State {
         for station in changed.map(|(_, new)| new.clone()).collect::<Vec<_>>() {
             for (lot, k) in station.line.iter().filter_map(|occupation| occupation.operation()) {
                 self.edit_traveller(lot, |state, t| state.reprice_job(t, lot, k, &station.machine));
-                self.follow_agreement(lot);
+                self.record_agreement(lot);
             }
         }
     }

@@ -37,7 +37,7 @@ impl State {
         let made = lot.steps[k]
             .place
             .as_ref()
-            .filter(|_| planned_s > 0 && lot.steps[k].is_finished() && self.follows_floor());
+            .filter(|_| planned_s > 0 && lot.steps[k].is_finished() && self.tracks_floor());
         let Some((made, t)) = made.and_then(|made| Some((made, self.traveller(lot.id)?))) else {
             return planned_s;
         };
@@ -63,7 +63,7 @@ impl State {
     pub(super) fn note_readiness(&mut self, act: &Act) {
         use Action::*;
         let may_be_ready = matches!(act.action, AcceptJob | ApproveCounter | Acknowledge | Send | Receive);
-        if !may_be_ready || !self.follows_floor() {
+        if !may_be_ready || !self.tracks_floor() {
             return;
         }
 

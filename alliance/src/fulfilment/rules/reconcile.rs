@@ -91,9 +91,9 @@ impl State {
             _ => {}
         }
         for id in self.changed_travellers() {
-            if self.is_fair(id) {
-                self.edit_traveller(id, State::prepare_dossier);
-                // Billing follows changed bookings, and a dossier can change what an unchanged one costs.
+            if let Regime::Current | Regime::FairOnly = self.regime(id) {
+                self.edit_traveller(id, State::prepare_outcome_record);
+                // Billing follows changed bookings, and an outcome record can change what an unchanged one costs.
                 if !self.changes.bookings.contains_key(&id) {
                     self.settle_now(id);
                 }
@@ -108,7 +108,7 @@ impl State {
             .filter(|lot| self.policy.fulfilment.is_some() && lot.status == Status::Confirmed)
         {
             self.fulfilment.put(Arc::new(Traveller::new(id, lot.buyer.clone())));
-            self.open_dossier(id);
+            self.open_outcome_record(id);
         }
     }
 
@@ -119,7 +119,7 @@ impl State {
                 self.edit_traveller(id, State::reconcile);
                 // One-off costs and proposed prices follow the jobs, which follow the bill.
                 if self.promised_one_offs_fen(id) > 0
-                    || self.sheet(id).is_some_and(|it| !it.proposed.is_empty())
+                    || self.price_lines(id).is_some_and(|it| !it.proposed.is_empty())
                 {
                     self.settle_now(id);
                 }
@@ -133,24 +133,23 @@ impl State {
         if t.events_given == 0 && !whole.first.order.is_slot() {
             t.log(self.now, 0, msg!("event-booked", "Booked, and promised by {by}", by = whole.promise().by));
         }
-        self.follow_order(t, &whole.first.order);
+        self.copy_order_details(t, &whole.first.order);
+
+        let regime = self.regime(t.booking);
         for lot in &lots {
             t.lot_mut(lot.id);
-            self.follow_jobs(t, lot);
+            self.reconcile_jobs(t, lot);
             if let Some(slot) = lot.order.slot() {
-                self.follow_slot(t, lot, slot);
+                self.reconcile_slot(t, lot, slot);
                 continue;
             }
-            if self.is_fair(lot.id) {
-                self.follow_fair_lot(t, lot);
-            } else {
-                self.follow_transfers(t, lot);
-                self.follow_pay(t, lot);
-                self.follow_acceptance(t, lot);
-                trim_transfers(t, |leg| leg.lot == lot.id && leg.received_at != 0);
+            match regime {
+                Regime::Current | Regime::FairOnly => self.reconcile_fair_lot(t, lot),
+                Regime::LinesOnly | Regime::Basic => self.reconcile_basic_lot(t, lot),
             }
-            self.follow_lot(t, lot);
+            self.update_lot_status(t, lot);
         }
+
         let is_cited = |id| {
             t.held.iter().any(|held| held.job == id)
                 || t.rejections.iter().any(|rejection| rejection.job == id)
@@ -160,12 +159,12 @@ impl State {
         });
         trim(&mut t.revisions, REVISIONS_MAX, |_| true);
         trim(&mut t.readers, READERS_MAX, |_| true);
-        self.follow_todos(t, whole);
+        self.derive_todos(t, whole);
         trim(&mut t.timeline, PLAIN_EVENTS_MAX, |event| event.content_bytes() == 0);
         t.next_timeout = self.next_timeout(t);
     }
 
-    fn follow_order(&self, t: &mut Traveller, order: &Order) {
+    fn copy_order_details(&self, t: &mut Traveller, order: &Order) {
         let drawings = order.details.as_ref().map_or(&[][..], |details| &details.drawings[..]);
         t.reference.clone_from(&order.reference);
         t.part = part_hash(&t.buyer, order);
@@ -185,7 +184,7 @@ impl State {
         }
     }
 
-    fn follow_lot(&self, t: &mut Traveller, lot: &Booking) {
+    fn update_lot_status(&self, t: &mut Traveller, lot: &Booking) {
         let is_taken_back = t.jobs.iter().any(|job| job.lot == lot.id && job.is_taken_back);
         let tracked = t.lot_mut(lot.id);
         let end = lot.completes_at();

@@ -54,7 +54,7 @@ impl Doubt {
 }
 
 /// The operation that an event starts, finishes or scraps.
-fn milestone(event: &Event) -> Option<(BookingId, u32)> {
+pub(crate) fn milestone(event: &Event) -> Option<(BookingId, u32)> {
     match event.what {
         Happening::Started { booking, operation }
         | Happening::Finished { booking, operation, .. }
@@ -142,8 +142,9 @@ impl State {
         let at = self.plausible(event.at, lot.created_at);
         let span_s = lot.steps[k].started_at().map(|start| (at - start).max(0));
 
-        let is_paid_as_entered =
-            by_hand && self.has_lines(lot.id) && self.fixed_fen(lot, k, &machine.plant).is_none();
+        let is_paid_as_entered = by_hand
+            && self.applies(BookingRule::PaysEnteredTime, lot.id)
+            && self.fixed_fen(lot, k, &machine.plant).is_none();
         let entered_s = if measured_s > 0 { Some(measured_s) } else { span_s };
         if let Some(took_s) = entered_s.filter(|_| is_paid_as_entered)
             && took_s < least_s.max(planned.work_s.min(TICK_S))
@@ -162,46 +163,58 @@ impl State {
         self.estimate_end(event)?.doubt
     }
 
-    /// Applies an agent's event, or holds it.
-    pub(crate) fn take_event(
+    /// Applies an agent's event, holds it or refuses it.
+    pub(crate) fn screen_agent_event(
         &mut self,
         plant: &PlantId,
         event: &Event,
-        later: &[Event],
+        stated: CountSource,
     ) -> Result<(), Refusal> {
         if let Some(result) = self.report_on_slot(plant, event, false) {
             return result;
+        }
+        if self.station(&event.machine)?.machine.plant != *plant {
+            return Err(Refusal::unknown("machine_id", &event.machine));
         }
         // The agent shows the refusal, and its next report replaces this one.
         if let Some(why) = self.pace_doubt(plant, event) {
             return Err(implausible(why));
         }
 
-        let is_own = |_: &BookingId| {
-            self.stations().get(&event.machine).is_some_and(|station| station.machine.plant == *plant)
+        // Another outbox can repeat a held finish under the same number. Its source then replaces the held one.
+        let source = if stated == CountSource::Unspecified {
+            self.held_count_source(event)
+        } else {
+            self.drop_held_count_source(event);
+            stated
         };
-        let screened = event.what.booking().filter(is_own).and_then(|id| {
-            self.edit_traveller(id, |state, t| {
-                // Reports about one operation keep their order.
-                let job = state.reporting_job(t, event).map(|job| job.id);
-                let ahead = t
-                    .held
-                    .iter()
-                    .find(|held| Some(held.job) == job && milestone(&held.event) == milestone(event));
-                match ahead
-                    .and_then(|held| state.doubt(t, &held.event, false))
-                    .or_else(|| state.doubt(t, event, false))
-                {
-                    Some(doubt) => state.hold_report(t, event, doubt, false),
-                    None => state.apply_report(t, event),
-                }
-            })
-        });
-        screened.unwrap_or_else(|| self.happen(plant, event, later))
+
+        let screen = |state: &mut State, t: &mut Traveller| state.hold_or_apply(t, event, source);
+        let screened = event.what.booking().and_then(|id| self.edit_traveller(id, screen));
+        screened.unwrap_or_else(|| self.apply_event(plant, event, source))
+    }
+
+    fn hold_or_apply(
+        &mut self,
+        t: &mut Traveller,
+        event: &Event,
+        source: CountSource,
+    ) -> Result<(), Refusal> {
+        // Reports about one operation keep their order.
+        let job = self.reporting_job(t, event).map(|job| job.id);
+        let ahead =
+            t.held.iter().find(|held| Some(held.job) == job && milestone(&held.event) == milestone(event));
+        let doubt =
+            ahead.and_then(|held| self.doubt(t, &held.event, false)).or_else(|| self.doubt(t, event, false));
+        let Some(doubt) = doubt else { return self.apply_report(t, event, source) };
+
+        self.hold_report(t, event, doubt, false)?;
+        self.hold_count_source(event, source);
+        Ok(())
     }
 
     /// Applies a person's report, or refuses it.
-    pub(crate) fn take_manual_event(
+    pub(crate) fn screen_manual_event(
         &mut self,
         plant: &PlantId,
         event: &Event,
@@ -228,7 +241,9 @@ impl State {
                 );
                 return Err(Refusal::new(Reason::WrongStatus, message));
             }
-            let Some(doubt) = state.doubt(t, event, true) else { return state.apply_report(t, event) };
+            let Some(doubt) = state.doubt(t, event, true) else {
+                return state.apply_report(t, event, CountSource::Entered);
+            };
             let (is_finish, why) = (matches!(event.what, Happening::Finished { .. }), doubt.message());
             match (doubt, is_finish) {
                 (Doubt::GaveUp | Doubt::FirstArticle, _) | (Doubt::Material { .. }, true) => {
@@ -245,64 +260,33 @@ impl State {
                         subject,
                         msg!("event-report-insisted", "The plant confirmed a report although {why}", why),
                     );
-                    state.apply_report(t, event)
+                    state.apply_report(t, event, CountSource::Entered)
                 }
             }
         };
         let screened = event.what.booking().and_then(|id| self.edit_traveller(id, screen));
-        screened.unwrap_or_else(|| self.happen(plant, event, &[]))
+        screened.unwrap_or_else(|| self.apply_event(plant, event, CountSource::Entered))
     }
 
-    pub(super) fn report_dated(
-        &mut self,
-        caller: &Caller,
-        DatedReport { mut event, started_at, is_confirmed }: DatedReport,
-    ) -> Result<(), Refusal> {
-        let plant = self.station(&event.machine)?.machine.plant.clone();
-        self.owns_plant(caller, &plant, "machine_id", &event.machine)?;
-        // A phone's clock may be a little ahead.
-        if event.at == 0 || (self.now..=self.now + TICK_S).contains(&event.at) {
-            event.at = self.now;
-        }
-        let mut earliest = self.now - i64::from(self.fulfilment_rules().backdate_s);
-        if let Some((id, k)) = milestone(&event).filter(|_| !event.what.is_of_own_order()) {
-            let mut lot = Booking::clone(self.known_to(&event.machine, &id, k)?);
-            earliest = earliest.max(lot.created_at);
-            if started_at != 0 && matches!(event.what, Happening::Finished { .. }) {
-                check_time("started_at_s", started_at, lot.created_at, event.at.min(self.now))?;
-                if let Progress::Running { started_at: reported, .. } = &mut lot.steps[k as usize].progress {
-                    *reported = started_at;
-                    self.put_booking(lot);
-                } else {
-                    let what = Happening::Started { booking: id, operation: k };
-                    self.take_manual_event(
-                        &plant,
-                        &Event { at: started_at, what, ..event.clone() },
-                        is_confirmed,
-                    )?;
-                }
-            }
-            earliest = earliest.max(self.booking(&id)?.steps[k as usize].started_at().unwrap_or(0));
-        }
-        check_time("at_s", event.at, earliest, self.now)?;
-        self.report_event(caller, event, is_confirmed).map(drop)
-    }
-
-    fn apply_report(&mut self, t: &mut Traveller, event: &Event) -> Result<(), Refusal> {
+    /// Applies an event, and brings its traveller up to date.
+    fn apply_report(&mut self, t: &mut Traveller, event: &Event, source: CountSource) -> Result<(), Refusal> {
         let plant = self.station(&event.machine)?.machine.plant.clone();
         let was = event.what.booking().and_then(|id| self.bookings().get(&id)).cloned();
-        self.happen(&plant, event, &[])?;
+        self.apply_event(&plant, event, source)?;
+
         if let Happening::Progress { booking, operation, expected_end, left, .. } = event.what
             // An end that the plan has derived is no request for more pay.
-            && (expected_end != 0 || left.is_some() || !self.follows_floor())
+            && (expected_end != 0 || left.is_some() || !self.tracks_floor())
         {
             let countered = self.counter_overrun(t, booking, operation, expected_end);
             countered.and_then(|()| self.note_counter(t, t.job_index(booking, operation)?));
         }
+
         let (Some((id, k)), Some(was)) = (milestone(event), was) else { return Ok(()) };
         let lot = self.booking(&id)?.clone();
         // One entry can hold a lot's whole story, so the traveller keeps up with each event.
-        self.follow_jobs(t, &lot);
+        self.reconcile_jobs(t, &lot);
+
         let (plant, at) = (self.plant_name(&plant), self.plausible(event.at, lot.created_at));
         let (summary, lost) = match event.what {
             Happening::Finished { pieces_good: good, pieces_scrapped: lost, .. } => (
@@ -329,13 +313,11 @@ impl State {
         if lot.steps[k as usize].is_planned() {
             t.lot_mut(id).liable = job.map(|job| job.1);
         }
-        if self.is_fair(id) {
-            return self.follow_report(t, &was, k, &event.what);
+
+        match self.regime(id) {
+            Regime::Current | Regime::FairOnly => self.track_fair_report(t, &was, k, &event.what)?,
+            Regime::LinesOnly | Regime::Basic => self.track_basic_report(t, &was, &lot, k, lost),
         }
-        if lot.steps[k as usize].is_planned() && i64::from(lost) >= was.pieces_at(k) {
-            self.restart_lot(t, &lot, k);
-        }
-        self.follow_transfers(t, &lot);
         Ok(())
     }
 
@@ -426,7 +408,7 @@ impl State {
             job,
             msg!("event-report-applied", "The held report on operation {operation} was applied", operation),
         );
-        self.apply_report(t, &event)?;
+        self.apply_report(t, &event, self.held_count_source(&event))?;
         self.derive_state(&event.machine)
     }
 
@@ -442,7 +424,7 @@ impl State {
     }
 }
 
-pub(super) fn check_time(field: &str, at: i64, earliest: i64, latest: i64) -> Result<(), Refusal> {
+pub(crate) fn check_time(field: &str, at: i64, earliest: i64, latest: i64) -> Result<(), Refusal> {
     if (earliest..=latest).contains(&at) {
         return Ok(());
     }

@@ -40,7 +40,7 @@ impl State {
         &self.fulfilment.hourly
     }
 
-    pub(super) fn put_hourly(&mut self, caller: &Caller, hourly: HourlyMachine) -> Result<(), Refusal> {
+    pub(crate) fn put_hourly(&mut self, caller: &Caller, hourly: HourlyMachine) -> Result<(), Refusal> {
         let id = hourly.machine.clone();
         self.owns_plant(caller, &self.station(&id)?.machine.plant, "machine_id", &id)?;
         text("note", &hourly.note, 0, 200)?;
@@ -133,7 +133,7 @@ impl State {
         self.first_start(station).max(down.map_or(0, |down| down.until + self.now - down.since))
     }
 
-    pub(super) fn book_slot(&mut self, caller: &Caller, mut request: SlotRequest) -> Result<Reply, Refusal> {
+    pub(crate) fn book_slot(&mut self, caller: &Caller, mut request: SlotRequest) -> Result<Reply, Refusal> {
         check_length("slot.length_s", request.length_s)?;
         if !(self.now..=self.now + AHEAD_MAX_S - request.length_s).contains(&request.start)
             || request.start % SLOT_STEP_S != 0

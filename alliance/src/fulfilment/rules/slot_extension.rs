@@ -18,7 +18,7 @@ impl State {
         // The plant is already there for the slot, so only time with a longer notice than the slot's can be too soon.
         let notice_s = station.notice_for_s(Window::new(place.start, place.end));
         let too_soon = station.too_soon(self.now).filter(|soon| station.notice_for_s(*soon) > notice_s);
-        let taken = station.line.iter().map(|o| o.window()).chain(station.own_work.iter().copied());
+        let taken = station.line.iter().map(|o| o.window()).chain(station.teardowns().iter().copied());
         let until = place.end + SLOT_MAX_S - lot.order.route[0].run_s_per_lot;
         let free = Windows::union(station.open.between(place.end, until)).without(taken.chain(too_soon));
         let gap_s = |own: &Windows| {

@@ -133,7 +133,7 @@ impl State {
     }
 
     /// Follows a report on pool work that was applied to the plan.
-    pub(crate) fn note_pool_occupant(&mut self, before: &State, event: &Event) {
+    pub(super) fn note_pool_occupant(&mut self, before: &State, event: &Event) {
         let (Happening::Started { booking, operation }
         | Happening::Finished { booking, operation, .. }
         | Happening::Scrapped { booking, operation, .. }) = event.what

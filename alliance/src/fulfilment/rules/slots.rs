@@ -120,7 +120,7 @@ impl State {
     }
 
     /// Tells both parties what this entry has done to a slot. It has no transfers and no parts to accept.
-    pub(super) fn follow_slot(&self, t: &mut Traveller, lot: &Booking, slot: &HourlySlot) {
+    pub(super) fn reconcile_slot(&self, t: &mut Traveller, lot: &Booking, slot: &HourlySlot) {
         let is_lost = lot.is_open() && lot.steps[0].place.is_none();
         let occupied = self.occupation_news(lot, slot);
         let news = self.slot_news(lot, slot, occupied.is_some());

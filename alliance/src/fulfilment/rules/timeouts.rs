@@ -3,7 +3,6 @@
 use super::jobs::MATERIAL_MISSED_MAX;
 use super::*;
 use crate::capacity::registry::Role;
-use crate::orders::arrange::Layout;
 
 /// Most travellers that one tick handles.
 const EXPIRED_MAX: usize = 256;
@@ -17,16 +16,14 @@ enum Timeout {
     Counter(usize),
     FirstArticle(usize),
     Acknowledgement(usize),
-    Receipt(usize),
-    Rejection(usize),
     HeldReport(usize),
     Decision(BookingId),
     Slot(BookingId),
     Material(BookingId),
-    Acceptance(BookingId),
     ShortDelivery,
     Timeline,
     Fair(fair::FairTimeout),
+    Basic(legacy::BasicTimeout),
 }
 
 impl State {
@@ -61,9 +58,13 @@ impl State {
                 .map(|lot| t.lots.get(usize::from(lot.id.lot())).map_or(0, |tracked| tracked.accepted_at))
         };
         let last = accepted().chain(t.rejections.iter().map(|rejection| rejection.answer_by)).max();
-        last.filter(|_| accepted().all(|at| at != 0)).map_or(0, |at| match self.is_fair(t.booking) {
-            true => self.buyer_deadline(t, at, self.working_share_s(self.fulfilment_rules().acceptance_s)),
-            false => at + i64::from(self.fulfilment_rules().acceptance_s),
+        last.filter(|_| accepted().all(|at| at != 0)).map_or(0, |at| {
+            match self.applies(BookingRule::BuyerWorkingTime, t.booking) {
+                true => {
+                    self.buyer_deadline(t, at, self.working_share_s(self.fulfilment_rules().acceptance_s))
+                }
+                false => at + i64::from(self.fulfilment_rules().acceptance_s),
+            }
         })
     }
 
@@ -82,35 +83,40 @@ impl State {
             );
             add(true, job.acknowledge_by, Timeout::Acknowledgement(j));
         }
-        if self.is_fair(t.booking) {
-            self.fair_timeouts(t, &lots)
-                .into_iter()
-                .for_each(|(at, timeout)| add(true, at, Timeout::Fair(timeout)));
-        } else {
-            self.receipt_timeouts(t, &lots)
-                .into_iter()
-                .for_each(|(at, x)| add(true, at, Timeout::Receipt(x)));
-            for (r, rejection) in t.rejections.iter().enumerate() {
-                add(rejection.remedy.is_none(), rejection.answer_by, Timeout::Rejection(r));
+
+        let regime = self.regime(t.booking);
+        match regime {
+            Regime::Current | Regime::FairOnly => {
+                for (at, timeout) in self.fair_timeouts(t, &lots) {
+                    add(true, at, Timeout::Fair(timeout));
+                }
+            }
+            Regime::LinesOnly | Regime::Basic => {
+                for (at, timeout) in self.basic_timeouts(t, &lots) {
+                    add(true, at, Timeout::Basic(timeout));
+                }
             }
         }
+
         for (h, held) in t.held.iter().enumerate() {
             add(true, held.decide_by, Timeout::HeldReport(h));
         }
         for (lot, tracked) in lots.iter().zip(&t.lots) {
             add(true, State::slot_closes_at(lot, tracked), Timeout::Slot(lot.id));
             add(!lot.order.is_slot(), tracked.decide_by, Timeout::Decision(lot.id));
-            add(
-                tracked.accepted_at == 0 && !self.is_fair(lot.id),
-                tracked.accept_by,
-                Timeout::Acceptance(lot.id),
-            );
+            let due = match regime {
+                Regime::Current | Regime::FairOnly => {
+                    t.job_of(lot.id, 0).and_then(|job| self.missing_from(t, lot, job))
+                }
+                Regime::LinesOnly | Regime::Basic => {
+                    let acceptance = Timeout::Basic(legacy::BasicTimeout::Acceptance(lot.id));
+                    add(tracked.accepted_at == 0, tracked.accept_by, acceptance);
+                    self.material_due(t, lot)
+                }
+            };
+
             // Silence proves nothing unless the buyer was asked to report the sending, and the plant can report a start.
             let is_unsent = buyer_sends(&lot.order) && t.last_sent(lot.id).is_none() && t.held.is_empty();
-            let due = match self.is_fair(lot.id) {
-                true => t.job_of(lot.id, 0).and_then(|job| self.missing_from(t, lot, job)),
-                false => self.material_due(t, lot),
-            };
             if let Some(due) = due.filter(|_| is_unsent && self.silent_since(&lot.steps[0]).is_none()) {
                 add(true, self.buyer_deadline(t, due, rules.answer_s), Timeout::Material(lot.id));
             }
@@ -141,17 +147,6 @@ impl State {
                 );
             }
             Timeout::Acknowledgement(j) => t.jobs[j].acknowledge_by = 0,
-            Timeout::Receipt(x) => {
-                self.imply_earlier_legs(t, x);
-                t.transfers[x].imply_receipt(self.now);
-                let to = self.stop_name(&t.transfers[x].to);
-                t.log(
-                    self.now,
-                    t.transfers[x].id,
-                    msg!("event-receipt-assumed", "The transfer to {to} counts as received", to),
-                );
-            }
-            Timeout::Rejection(r) => self.make_good(t, r, Remedy::Credit, &Layout::default())?,
             Timeout::HeldReport(h)
                 if t.job(t.held[h].job).is_some_and(|job| {
                     job.is_current() && job.first_article.is_none_or(|state| state == FirstArticle::Approved)
@@ -175,10 +170,9 @@ impl State {
                     self.lots(&id).iter().all(|lot| !lot.is_open() || last_started(lot).is_none());
                 if t.lot_mut(id).material_missed >= MATERIAL_MISSED_MAX && is_untouched {
                     self.cancel(&operator, &id, "")?;
-                    self.lots(&id).iter().for_each(|lot| self.follow_jobs(t, lot));
+                    self.lots(&id).iter().for_each(|lot| self.reconcile_jobs(t, lot));
                 }
             }
-            Timeout::Acceptance(id) => self.accept_parts(t, id),
             Timeout::ShortDelivery => {
                 self.accept_short(&operator, &t.booking)?;
                 t.log(
@@ -189,6 +183,7 @@ impl State {
             }
             Timeout::Timeline => t.timeline = Vec::new(),
             Timeout::Fair(timeout) => self.time_out_fairly(t, timeout)?,
+            Timeout::Basic(timeout) => self.apply_basic_timeout(t, timeout)?,
         }
         if let Some(event) =
             t.timeline.get_mut(first).filter(|_| !matches!(timeout, Timeout::Offer(_) | Timeout::Review(_)))

@@ -51,7 +51,7 @@ impl State {
         self.fulfilment.todos.range(first..).take_while(move |todo| todo.account == *account)
     }
 
-    pub(super) fn follow_todos(&self, t: &mut Traveller, whole: Whole<'_>) {
+    pub(super) fn derive_todos(&self, t: &mut Traveller, whole: Whole<'_>) {
         let mut all = Vec::new();
         t.jobs.iter().for_each(|job| self.job_todos(t, job, &mut all));
         t.transfers
@@ -84,24 +84,9 @@ impl State {
                 );
             }
         }
-        for r in 0..t.rejections.len() {
-            let id = t.rejections[r].id;
-            if !self.is_fair(t.booking)
-                && has(&old, TodoKind::ResolveDispute, id)
-                && !has(&t.todos, TodoKind::ResolveDispute, id)
-            {
-                let dispute = self.ledger.disputes().get(&(t.rejections[r].disputed_entry, t.account()));
-                let fen = dispute.map_or(0, |dispute| dispute.credit_fen);
-                t.log(
-                    self.now,
-                    id,
-                    msg!(
-                        "event-dispute-resolved",
-                        "The operator resolved the dispute with a credit of {fen} fen",
-                        fen
-                    ),
-                );
-            }
+
+        if let Regime::LinesOnly | Regime::Basic = self.regime(t.booking) {
+            self.log_resolved_disputes(t, &old);
         }
     }
 

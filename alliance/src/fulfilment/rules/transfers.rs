@@ -44,7 +44,10 @@ impl State {
 
     /// Counts a lot's pieces by where they are.
     pub fn whereabouts(&self, t: &Traveller, lot: &Booking) -> Whereabouts {
-        if self.is_fair(lot.id) { self.fair_whereabouts(t, lot) } else { self.frozen_whereabouts(t, lot) }
+        match self.regime(lot.id) {
+            Regime::Current | Regime::FairOnly => self.fair_whereabouts(t, lot),
+            Regime::LinesOnly | Regime::Basic => self.basic_whereabouts(t, lot),
+        }
     }
 
     /// The name of a plant, an outside step or the buyer.
@@ -60,7 +63,7 @@ impl State {
     fn last_departure(&self, leg: &Transfer, lot: &Booking, latest: i64) -> i64 {
         let before = lot.steps[..leg.operation() as usize].last();
         let is_sender =
-            |step: &&Step| self.follows_floor() && self.plant_of_step(step) == leg.from.plant.as_ref();
+            |step: &&Step| self.tracks_floor() && self.plant_of_step(step) == leg.from.plant.as_ref();
         let Some(made) = before.filter(is_sender).and_then(|step| step.place.as_ref()) else { return latest };
 
         let office = self.working_before(leg.from.plant.as_ref(), latest, 1) + 1;
@@ -82,7 +85,7 @@ impl State {
 
     /// Pieces that a plant must forward are due there when their trip ends, and leave no sooner.
     pub(super) fn await_arrivals(&self, t: &mut Traveller, onward: &mut Transfer) {
-        if !self.follows_floor() || onward.send_by == 0 || onward.from.plant.is_none() {
+        if !self.tracks_floor() || onward.send_by == 0 || onward.from.plant.is_none() {
             return;
         }
 

@@ -35,7 +35,7 @@ impl State {
         self.put_booking(lot);
         self.spend(&cause.machine, &id, k);
         self.put_down(&cause.machine, (id, k), started_at);
-        self.give_way([cause.machine.clone()].into(), [id].into(), cause);
+        self.resolve_conflicts([cause.machine.clone()].into(), [id].into(), cause);
         Ok(())
     }
 

@@ -52,7 +52,7 @@ pub(crate) fn check(state: &State, found: &mut Vec<String>) {
 /// A booking's lines add up to its lots' prices with its extras, which is its signed maximum, and its charges stay within that.
 fn price_fault(state: &State, whole: Whole<'_>, bill: &Bill) -> Option<String> {
     let id = whole.first.id;
-    let sheet = state.sheet(id)?;
+    let priced = state.price_lines(id)?;
     let shown_fen =
         whole.promise().price.total_fen() + state.agreed_overtime_fen(id) + state.promised_one_offs_fen(id);
     let maxima = [shown_fen, state.maximum_fen(whole), bill.promise.price_fen];
@@ -60,7 +60,7 @@ fn price_fault(state: &State, whole: Whole<'_>, bill: &Bill) -> Option<String> {
         return Some(format!("has the maximum prices {maxima:?}"));
     }
 
-    let posted = sheet.lines.iter().map(|it| it.posted).chain(sheet.credits.iter().map(|it| it.posted));
+    let posted = priced.lines.iter().map(|it| it.posted).chain(priced.credits.iter().map(|it| it.posted));
     let charged_fen = bill.charged_fen() + posted.flatten().map(|it| it.split.gross_fen).sum::<i64>();
     (charged_fen > shown_fen).then(|| format!("is charged {charged_fen}, above its maximum of {shown_fen}"))
 }

@@ -19,7 +19,7 @@ const FREE_SHIFT_S: i64 = 3600;
 impl State {
     /// What a buyer would pay for cancelling a booking now, with the premium for firm overtime.
     pub fn cancellation_fee_fen(&self, id: &BookingId) -> i64 {
-        if let Some(after) = self.sheet(*id).and_then(|_| self.ask_after_cancelling(*id)) {
+        if let Some(after) = self.price_lines(*id).and_then(|_| self.ask_after_cancelling(*id)) {
             let charged_fen = |state: &State| state.ledger.charged_fen(&id.whole()).unwrap_or(0);
             return (charged_fen(&after) - charged_fen(self)).max(0);
         }

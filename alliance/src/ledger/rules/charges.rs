@@ -13,7 +13,7 @@ use crate::orders::booking::{Booking, Progress, Status};
 use crate::orders::lots::Whole;
 use crate::orders::price::{self, div_up};
 use crate::orders::retention::FORGOTTEN_MAX;
-use crate::state::State;
+use crate::state::{BookingRule, Regime, State};
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -68,7 +68,8 @@ impl State {
             return Ok(());
         }
         let mut changed: Vec<BookingId> = self.changes.bookings.keys().map(|id| id.whole()).collect();
-        let with_other_overtime = self.changed_overtime().filter(|id| self.has_lines(*id));
+        let with_other_overtime =
+            self.changed_overtime().filter(|id| self.applies(BookingRule::OvertimeLines, *id));
         changed.extend(with_other_overtime);
         changed.dedup();
         for id in changed {
@@ -135,10 +136,15 @@ impl State {
             final_at: 0,
         });
 
-        if self.has_lines(*id) {
-            self.settle_with_lines(whole, &mut bill, correction);
-        } else {
-            self.settle_without_lines(whole, &mut bill, correction);
+        let regime = self.regime(*id);
+        let is_fair = matches!(regime, Regime::Current | Regime::FairOnly);
+        match regime {
+            Regime::Current | Regime::LinesOnly => {
+                self.settle_with_lines(whole, &mut bill, correction, is_fair)
+            }
+            Regime::FairOnly | Regime::Basic => {
+                self.settle_without_lines(whole, &mut bill, correction, is_fair)
+            }
         }
 
         let is_open = lots.iter().any(|lot| lot.is_open());
@@ -148,7 +154,7 @@ impl State {
             at => at,
         };
         let has_charged_line =
-            self.sheet(*id).is_some_and(|it| it.lines.iter().any(|line| line.posted.is_some()));
+            self.price_lines(*id).is_some_and(|it| it.lines.iter().any(|line| line.posted.is_some()));
         if !is_open && !whole.has_finished_work() && !has_charged_line {
             self.ledger.forget(id);
         } else if was.as_deref() != Some(&bill) {
@@ -189,8 +195,8 @@ impl State {
 
     /// What the promise allows for a lot's bill. A remake earns what the short delivery left unpaid.
     pub(super) fn lot_budget_fen(&self, lot: &Booking, promise: &Promised) -> i64 {
-        match self.sheet(lot.id) {
-            Some(sheet) => sheet.work_fen(lot.id),
+        match self.price_lines(lot.id) {
+            Some(priced) => priced.work_fen(lot.id),
             None if lot.is_remake => share(promise.price_fen, lot.order.quantity, promise.quantity),
             None => lot.promise.price.total_fen(),
         }
@@ -225,7 +231,8 @@ impl State {
 
     fn machining_item(&self, lot: &Booking, operation: usize, rates: &Rates) -> Item {
         // A line with supplies says nothing about the cost of a five-axis hour.
-        let has_supplies = !self.has_lines(lot.id) && lot.order.supplies_of(&[operation as u32]).any();
+        let has_supplies = !self.applies(BookingRule::SupplyLines, lot.id)
+            && lot.order.supplies_of(&[operation as u32]).any();
         Item {
             five_axis: rates.five_axis && !has_supplies,
             ..item_of(Kind::Machining, lot, operation, Some(&rates.owner))

@@ -43,17 +43,21 @@ impl State {
 
     /// Whether a charge is that of a price line, and not the bill's for metered work.
     pub(super) fn is_of_line(&self, entry: &LedgerEntry) -> bool {
-        entry.item.booking.and_then(|id| self.sheet(id)).is_some_and(|sheet| {
+        entry.item.booking.and_then(|id| self.price_lines(id)).is_some_and(|priced| {
             entry.item.kind == Kind::Machining && entry.item.evidence.is_none()
-                || sheet.lines.iter().any(|line| line.entries.contains(&entry.id))
+                || priced.lines.iter().any(|line| line.entries.contains(&entry.id))
         })
     }
 
     /// From format 17 on, a dispute follows its charge to the entry that has replaced it.
     fn tracked_charge(&mut self, entry: &LedgerEntry) -> Tracked<'_> {
         if self.is_of_line(entry) {
-            let mut lines =
-                entry.item.booking.and_then(|id| self.sheet_mut(id)).into_iter().flat_map(|it| &mut it.lines);
+            let mut lines = entry
+                .item
+                .booking
+                .and_then(|id| self.price_lines_mut(id))
+                .into_iter()
+                .flat_map(|it| &mut it.lines);
             return match lines.find(|line| line.entries.contains(&entry.id)) {
                 Some(Line { waived_fen, posted: Some(posted), .. }) => {
                     Tracked::Charge { waived_fen, left: &mut posted.split }

@@ -6,7 +6,6 @@ use crate::base::id::BookingId;
 use crate::ledger::*;
 use crate::orders::agreement::Late;
 use crate::orders::booking::{Booking, Status};
-use crate::orders::disturbance::is_blameless;
 use crate::orders::lots::Whole;
 use crate::orders::price::div_up;
 use crate::shopfloor::totals::DAY_S;
@@ -20,7 +19,7 @@ pub(super) fn credit_fen(terms: CommercialTerms, fen: i64, late_s: i64) -> i64 {
 }
 
 /// The credit that a booking has earned by completing `late_s` late, and the delay that it is for.
-fn late_credit(whole: Whole<'_>, bill: &Bill, charged_fen: i64, late_s: i64) -> (i64, i64) {
+pub(super) fn late_credit(whole: Whole<'_>, bill: &Bill, charged_fen: i64, late_s: i64) -> (i64, i64) {
     let credit = |fen, late_s| (credit_fen(bill.promise.terms, fen, late_s), late_s);
     // The time and the price that an amendment added earn nothing under the promise that it replaced.
     let earlier = bill.broken.map(|broken| {
@@ -61,7 +60,7 @@ impl State {
 
     /// The delay of the ordered pieces that earns a credit, once none of them is open.
     fn ordered_late_s(&self, whole: Whole<'_>) -> i64 {
-        if whole.ordered().any(|lot| lot.is_open()) || !self.ask_is_fair(whole.first.id) {
+        if whole.ordered().any(|lot| lot.is_open()) {
             return 0;
         }
         whole
@@ -79,7 +78,7 @@ impl State {
 
     /// The alliance pays this credit, and the fair rules share it out. A late remake earns it on its own pieces.
     fn fair_late_credit(&self, whole: Whole<'_>, bill: &mut Bill) -> (i64, i64) {
-        // A credit that was posted under the frozen rules stays with its member.
+        // A credit that was posted under the basic rules stays with its member.
         if bill.late_credit.is_none() {
             bill.delayed_by = None;
         }
@@ -104,28 +103,8 @@ impl State {
         (fen.min(bill.charged_fen().max(0)), longest_s)
     }
 
-    /// The member with the last disturbance pays this credit, or else the alliance.
-    fn frozen_late_credit(&self, whole: Whole<'_>, bill: &mut Bill) -> (i64, i64) {
-        if bill.late_credit.is_none() && (bill.broken.is_none() || bill.delayed_by.is_none()) {
-            let late = whole.current().find(|lot| lot.lateness_s() != Some(0));
-            bill.delayed_by = late.and_then(|lot| {
-                bill.delayed_by.take().or_else(|| {
-                    self.owner_of(&lot.disturbances.last().filter(|last| !is_blameless(last))?.machine)
-                })
-            });
-        }
-        let (fen, late_s) = late_credit(
-            whole,
-            bill,
-            bill.charged_fen(),
-            whole.current().filter_map(|lot| lot.lateness_s()).fold(0, i64::max),
-        );
-        let is_earned = whole.status() == Status::Completed && !self.ask_forfeits_late_credit(whole.first.id);
-        (if is_earned { fen } else { 0 }, late_s)
-    }
-
     /// Posts the credit of a late booking once it is complete.
-    pub(super) fn settle_delay(&mut self, whole: Whole<'_>, bill: &mut Bill) {
+    pub(super) fn settle_delay(&mut self, whole: Whole<'_>, bill: &mut Bill, is_fair: bool) {
         let terms = bill.promise.terms;
         if terms.late_credit_bp_per_day == 0
             && bill.late_credit.is_none()
@@ -133,17 +112,18 @@ impl State {
         {
             return;
         }
-        let (fen, late_s) = match self.ask_is_fair(whole.first.id) {
+        let (fen, late_s) = match is_fair {
             _ if whole.lots.iter().any(|lot| self.ask_withholds_charges(lot.id)) => return,
             true => self.fair_late_credit(whole, bill),
-            false => self.frozen_late_credit(whole, bill),
+            false => self.basic_late_credit(whole, bill),
         };
         let credit = match self.has(Feature::ExactCreditVat) {
             true => Split { fee_fen: 0, ..bill.charged().credit(fen, Some(terms.vat_bp)) },
             false => Split::of(fen, terms.vat_bp, 0),
         };
 
-        let credit = credit + self.late_refund(bill, self.ordered_late_s(whole));
+        let refunded_s = if is_fair { self.ordered_late_s(whole) } else { 0 };
+        let credit = credit + self.late_refund(bill, refunded_s);
         let fen = credit.gross_fen;
         let has_other_vat = bill.late_credit.is_some_and(|posted| {
             posted.split.tax_fen != -credit.tax_fen && self.has(Feature::ExactCreditVat)

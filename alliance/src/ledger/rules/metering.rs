@@ -13,7 +13,7 @@ use crate::orders::price;
 use crate::schedule::line::MachineState;
 use crate::schedule::slots::handover;
 use crate::shopfloor::progress::MEASURED_MAX_S;
-use crate::state::State;
+use crate::state::{BookingRule, State};
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -157,13 +157,15 @@ impl State {
             (Window::new(started_at, finished_at), wanted.setup_s + place.changeover_s);
         let seen = self.observed(&place.machine, lot, k, span, source);
         let reported_s = if source == Source::Manual && measured_s == 0 { span.length() } else { measured_s };
+        let pays_entered_time =
+            source == Source::Manual && self.applies(BookingRule::PaysEnteredTime, lot.id);
         let lacks_evidence = match source {
             // An agent that reports no states at all has no gap in them.
             Source::Measured => {
                 reported_s == 0 || work.has_gap || (seen.known_s > 0 && seen.unknown_s > TICK_S)
             }
             // The plant has confirmed a time that is implausibly short. At a fixed price, it is not asked.
-            Source::Manual if self.has_lines(lot.id) => {
+            Source::Manual if pays_entered_time => {
                 reported_s < TICK_S && self.fixed_work_fen(lot, k, work).is_some()
             }
             Source::Manual => reported_s < self.measurable_s(lot, k, made).max(TICK_S),
@@ -180,11 +182,7 @@ impl State {
         let lost_s = seen_down_s.max(work.down_s + still_down_s) + seen.away_s;
         // A report that is shorter than the elapsed time has left pauses out already.
         let worked_s = (span.length().max(reported_s) - lost_s).clamp(0, reported_s.min(MEASURED_MAX_S));
-        let least_s = if source == Source::Manual && self.has_lines(lot.id) {
-            self.measurable_s(lot, k, made)
-        } else {
-            0
-        };
+        let least_s = if pays_entered_time { self.measurable_s(lot, k, made) } else { 0 };
         let worked_s = worked_s.max(least_s);
 
         let setup_s = worked_s.min(if seen.setup_s > 0 { seen.setup_s } else { planned_setup_s });

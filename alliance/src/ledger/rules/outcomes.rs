@@ -11,7 +11,7 @@ use crate::ledger::payout::Payout;
 use crate::ledger::*;
 use crate::orders::booking::Booking;
 use crate::orders::price::{self, div_up};
-use crate::state::State;
+use crate::state::{BookingRule, State};
 use std::sync::Arc;
 
 impl State {
@@ -35,7 +35,11 @@ impl State {
         };
         let planned_s =
             station.map_or(0, |station| price::reckon(&lot.order.route[k], pieces, &station.machine).run_s);
-        let least_bp = if self.ask_is_fair(lot.id) { self.fulfilment_rules().duration_min_bp } else { 0 };
+        let least_bp = if self.applies(BookingRule::MinimumDuration, lot.id) {
+            self.fulfilment_rules().duration_min_bp
+        } else {
+            0
+        };
         share(planned_s, least_bp.into(), WHOLE_BP)
     }
 
@@ -145,7 +149,7 @@ impl State {
 
     /// Makes a lot's work that is not charged yet free of charge.
     pub(crate) fn waive_lot(&mut self, lot: &Booking) {
-        let lines = self.sheet_mut(lot.id).into_iter().flat_map(|sheet| &mut sheet.lines);
+        let lines = self.price_lines_mut(lot.id).into_iter().flat_map(|priced| &mut priced.lines);
         lines
             .filter(|line| line.lot == lot.id && line.posted.is_none())
             .for_each(|line| line.waived_fen = line.pay_fen);

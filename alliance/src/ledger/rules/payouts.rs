@@ -8,7 +8,7 @@ use crate::ledger::payout::Payout;
 use crate::ledger::*;
 use crate::orders::booking::Booking;
 use crate::overtime::{Call, Payer};
-use crate::state::State;
+use crate::state::{BookingRule, State};
 
 /// The net amounts of a finished operation.
 pub(crate) struct Earnings {
@@ -123,7 +123,7 @@ impl State {
         let payer = match &call.payer {
             Payer::Member(member) => Account::Member(member.clone()),
             Payer::Alliance => Account::Fee,
-            Payer::Buyer if self.has_lines(lot.id) => return,
+            Payer::Buyer if self.applies(BookingRule::OvertimeLines, lot.id) => return,
             Payer::Buyer => {
                 let item = Item { note, ..item_of(Kind::OneOffCost, lot, operation as usize, Some(&owner)) };
                 self.charge(item.clone(), item.payee(), lot.split(call.fen));

@@ -66,7 +66,13 @@ fn excess_fen(lots: &[Arc<Booking>], bill: &Bill, most_fen: i64, is_fair: bool) 
 
 impl State {
     /// Posts each operation's credit for scrap, where it differs from what is posted. The buyer then owes at most `most_fen`.
-    pub(super) fn settle_scrap(&mut self, lots: &[Arc<Booking>], bill: &mut Bill, most_fen: i64) {
+    pub(super) fn settle_scrap(
+        &mut self,
+        lots: &[Arc<Booking>],
+        bill: &mut Bill,
+        most_fen: i64,
+        is_fair: bool,
+    ) {
         let (terms, last) = (bill.promise.terms, last_loss(lots));
         for (index, lot) in lots.iter().enumerate() {
             for k in 0..lot.steps.len() {
@@ -79,11 +85,7 @@ impl State {
                 let mut credit = wasted(lot, &bill.lots[index], k, terms);
                 if last == Some((index, k)) {
                     credit = credit
-                        + Split::of(
-                            excess_fen(lots, bill, most_fen, self.ask_is_fair(lot.id)),
-                            terms.vat_bp,
-                            terms.fee_bp,
-                        );
+                        + Split::of(excess_fen(lots, bill, most_fen, is_fair), terms.vat_bp, terms.fee_bp);
                 }
                 let work = &mut bill.lots[index].works[k];
                 if -credit.gross_fen != gross_fen(work.scrap_credit).unwrap_or(0) {

@@ -48,7 +48,7 @@ impl State {
         for lot in lots.iter().filter(|lot| !lot.is_remake) {
             let station = lot.steps[k].place.as_ref().and_then(|place| self.stations().get(&place.machine));
             if station.is_some_and(|it| it.machine.plant == price.plant) {
-                let lines = self.sheet(lot.id).into_iter().flat_map(|sheet| sheet.of(lot.id));
+                let lines = self.price_lines(lot.id).into_iter().flat_map(|priced| priced.of(lot.id));
                 let work = lines.filter(|it| {
                     it.operation == price.operation
                         && matches!(it.kind, LineKind::Machining | LineKind::Setup)
@@ -170,13 +170,13 @@ impl State {
     /// The fixed price in a job's open counter.
     #[doc(hidden)]
     pub fn proposed_fen_per_piece(&self, booking: BookingId, job: u32) -> Option<i64> {
-        self.sheet(booking)?.proposed.iter().find(|it| it.job == job).map(|it| it.fen_per_piece)
+        self.price_lines(booking)?.proposed.iter().find(|it| it.job == job).map(|it| it.fen_per_piece)
     }
 
     pub(crate) fn propose_price(&mut self, booking: BookingId, job: u32, fen_per_piece: Option<i64>) {
-        if let Some(sheet) = self.sheet_mut(booking) {
-            sheet.proposed.retain(|it| it.job != job);
-            sheet.proposed.extend(fen_per_piece.map(|fen_per_piece| ProposedPrice { job, fen_per_piece }));
+        if let Some(priced) = self.price_lines_mut(booking) {
+            priced.proposed.retain(|it| it.job != job);
+            priced.proposed.extend(fen_per_piece.map(|fen_per_piece| ProposedPrice { job, fen_per_piece }));
         }
     }
 }

@@ -212,7 +212,7 @@ pub struct LossCredit {
 
 /// A booking's price.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Sheet {
+pub struct PriceLines {
     /// Its lines. A remake's work and supplies use what the lost pieces have left of the others.
     pub lines: Vec<Line>,
     /// Refunds for lost pieces.
@@ -221,7 +221,7 @@ pub struct Sheet {
     pub proposed: Vec<ProposedPrice>,
 }
 
-impl Sheet {
+impl PriceLines {
     /// One lot's lines.
     pub fn of(&self, lot: BookingId) -> impl Iterator<Item = &Line> + Clone {
         self.lines.iter().filter(move |line| line.lot == lot)

@@ -1,6 +1,6 @@
 //! Recording agreements, and what they mean for an amendment.
 
-use super::{Agreement, Line, LineKind, Sheet};
+use super::{Agreement, Line, LineKind, PriceLines};
 use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId};
 use crate::base::refusal::Refusal;
@@ -28,17 +28,16 @@ impl State {
 
     /// The price of a lot's booking, if it has lines.
     #[doc(hidden)]
-    pub fn sheet(&self, lot: BookingId) -> Option<&Sheet> {
-        self.agreement(lot)?.sheet.as_deref()
+    pub fn price_lines(&self, lot: BookingId) -> Option<&PriceLines> {
+        self.agreement(lot)?.price_lines.as_deref()
     }
 
-    pub(crate) fn has_lines(&self, lot: BookingId) -> bool {
-        self.sheet(lot).is_some()
-    }
-
-    pub(crate) fn sheet_mut(&mut self, lot: BookingId) -> Option<&mut Sheet> {
-        self.sheet(lot)?;
-        Arc::make_mut(self.agreements.agreements.get_mut(&lot.whole())?).sheet.as_mut().map(Arc::make_mut)
+    pub(crate) fn price_lines_mut(&mut self, lot: BookingId) -> Option<&mut PriceLines> {
+        self.price_lines(lot)?;
+        Arc::make_mut(self.agreements.agreements.get_mut(&lot.whole())?)
+            .price_lines
+            .as_mut()
+            .map(Arc::make_mut)
     }
 
     /// The lines that add up to a booking's maximum price.
@@ -48,7 +47,7 @@ impl State {
             (line.kind.is_work() || line.kind.is_supply())
                 && self.bookings().get(&line.lot).is_some_and(|lot| lot.is_remake)
         };
-        self.sheet(id).into_iter().flat_map(|sheet| &sheet.lines).filter(move |line| !is_remade(line))
+        self.price_lines(id).into_iter().flat_map(|price| &price.lines).filter(move |line| !is_remade(line))
     }
 
     /// The one-off costs in that price.
@@ -60,7 +59,7 @@ impl State {
     /// The most that a booking costs, without fees. One without lines has its one-off costs on top.
     #[doc(hidden)]
     pub fn maximum_fen(&self, whole: Whole<'_>) -> i64 {
-        match self.sheet(whole.first.id) {
+        match self.price_lines(whole.first.id) {
             Some(_) => self.promised_lines(whole.first.id).map(|line| line.most_fen).sum(),
             None => whole.promise().price.total_fen() + self.agreed_overtime_fen(whole.first.id),
         }
@@ -69,7 +68,7 @@ impl State {
     /// Whether a new booking gets price lines.
     #[doc(hidden)]
     pub fn prices_by_lines(&self) -> bool {
-        self.has(Feature::Agreements) && self.policy.fulfilment.is_some() && self.ask_has_fair_outcomes()
+        self.has(Feature::Agreements) && self.ask_has_fair_policy()
     }
 
     /// The only function that changes an agreement's terms.
@@ -109,22 +108,22 @@ impl State {
         | Command::Arrange { change: Change::Book { order, terms, .. }, .. } = command
             && self.has(Feature::Agreements)
         {
-            let sheet = self.prices_by_lines().then(Arc::default);
+            let price_lines = self.prices_by_lines().then(Arc::default);
             let opened =
-                Agreement { sheet, ..self.agreement_or_new(BookingId::numbered(self.bookings_given)) };
+                Agreement { price_lines, ..self.agreement_or_new(BookingId::numbered(self.bookings_given)) };
             self.agree(with_choices(opened, order, terms));
         }
     }
 
     /// The pass after every command: records new promises and rates.
-    pub(crate) fn follow_agreements(&mut self) {
+    pub(crate) fn record_agreements(&mut self) {
         let mut changed: Vec<BookingId> = self.changes.bookings.keys().map(|id| id.whole()).collect();
         changed.dedup();
-        changed.into_iter().for_each(|id| self.follow_agreement(id));
+        changed.into_iter().for_each(|id| self.record_agreement(id));
     }
 
     /// Records a booking's present promise and rates.
-    pub(crate) fn follow_agreement(&mut self, id: BookingId) {
+    pub(crate) fn record_agreement(&mut self, id: BookingId) {
         if let Some(old) = self.agreement(id) {
             self.agree(self.with_outcome(old.clone()));
         }

@@ -10,7 +10,7 @@ use crate::orders::booking::{Booking, Promise, Status, Step};
 use crate::orders::lots::Whole;
 use crate::orders::order::{Objective, Order, Terms};
 use crate::schedule::rules::{MOVES_MAX, conflict, unchanged};
-use crate::state::State;
+use crate::state::{BookingRule, State};
 use crate::supplies::Placed;
 use millpool_messages::msg;
 use std::collections::BTreeSet;
@@ -275,10 +275,13 @@ impl State {
         self.amend_agreement(whole, order, terms);
         // Displaced work has no end to promise from, so it gets the later of its promise and the new due date.
         let is_waiting = added == 0 && whole.completes_at().is_none();
-        let kept = match self.agreement(old.id) {
-            _ if is_as_due => Some(old.promise.by),
-            Some(_) if is_waiting && order.due >= old.order.due => Some(old.promise.by.max(order.due)),
-            _ => None,
+        let kept = if is_as_due {
+            Some(old.promise.by)
+        } else if is_waiting && order.due >= old.order.due && self.applies(BookingRule::KeepsPromise, old.id)
+        {
+            Some(old.promise.by.max(order.due))
+        } else {
+            None
         };
         self.promise_lots(&old.id, order, terms, Some(whole), kept, Placed::AsBefore(old))
     }
@@ -325,8 +328,11 @@ impl State {
         {
             order = order.lot_of(pieces);
         }
-        if let Some(options) =
-            order.options.as_mut().filter(|_| self.ask_is_fair(whole.first.id)).map(Arc::make_mut)
+        if let Some(options) = order
+            .options
+            .as_mut()
+            .filter(|_| self.applies(BookingRule::UrgentRemakes, whole.first.id))
+            .map(Arc::make_mut)
         {
             options.first_article = false;
             let approval_s = i64::from(std::mem::take(&mut options.first_article_s));
@@ -354,7 +360,7 @@ impl State {
         let added = self.lots(&next).split_off(whole.lots.len());
         let completes_at = Whole::of(&added).and_then(|added| added.completes_at());
         // A remake is owed as soon as it can be made, whatever the order's due date.
-        let terms = match self.ask_is_fair(next) {
+        let terms = match self.applies(BookingRule::UrgentRemakes, next) {
             true => Terms { objective: Objective::Fastest, ..Terms::default() },
             false => Terms::default(),
         };

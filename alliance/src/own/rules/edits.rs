@@ -79,7 +79,7 @@ impl State {
         self.check_own_format(edit)?;
         let mut state = self.seen_at(self.revision + 1);
         state.apply_own_edit(edit, true)?;
-        state.follow_own_edit(edit)?;
+        state.reconcile_own_edit(edit)?;
         state.keep();
         Ok(state)
     }
@@ -189,14 +189,14 @@ impl State {
 
         if self.has(Feature::OwnShopModel) {
             // A started step that must wait for its machine then takes its seat like any other.
-            rows.follow_wholes(self.now);
+            rows.sync_sub_lots(self.now);
             rows.seat(&fleet, stated_at);
             rows.retract_assumptions(self.now);
             for split in &edit.splits {
                 rows.split(split, numbers_given);
                 numbers_given += split.pieces.len() as u32;
             }
-            rows.follow_wholes(self.now);
+            rows.sync_sub_lots(self.now);
         }
 
         let machines: Vec<Option<u32>> = edit.machines.iter().map(|id| book.machine_index(id)).collect();
@@ -277,14 +277,14 @@ impl State {
             before: &before,
         };
         self.displace(&booking, operation, &cause);
-        self.give_way([machine.clone()].into(), [booking].into(), &cause);
+        self.resolve_conflicts([machine.clone()].into(), [booking].into(), &cause);
         Ok(())
     }
 
     /// Drops the overtime that pool work has left, before own work is timed: other work that ran in it now ends later.
     fn drop_idle_overtime(&mut self) {
         let changed = |state: &State| Vec::from_iter(state.changes.bookings.keys().map(|id| id.whole()));
-        while changed(self).into_iter().any(|id| self.follow_calls(id)) {}
+        while changed(self).into_iter().any(|id| self.reconcile_calls(id)) {}
     }
 
     /// Refuses an applied edit if one of its pins does not hold, and says what the step waits for.

@@ -2,15 +2,15 @@
 
 mod edits;
 mod faults;
-mod follow;
 mod invariants;
+mod legacy;
 mod links;
 mod machines;
 mod orders;
 mod overtime;
 mod progress;
-mod progress_18;
 mod purchases;
+mod reconcile;
 mod remedies;
 mod reopening;
 mod replacing;

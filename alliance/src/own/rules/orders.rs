@@ -164,7 +164,7 @@ impl<'a> Editor<'a> {
             gone.insert(self.rows.rows[self.find("change.remove", reference)?].record.number, reference);
         }
         self.rows.rows.retain(|row| !gone.contains_key(&row.record.number));
-        self.rows.follow_wholes(self.state.now);
+        self.rows.sync_sub_lots(self.state.now);
         for row in self.rows.rows.iter().filter(|row| row.is_open(self.state.now)) {
             if let Some(reference) = row.record.waits_for.iter().find_map(|number| gone.get(number)) {
                 let accepted = msg!(

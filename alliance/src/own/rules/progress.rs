@@ -244,7 +244,7 @@ impl Carrier<'_> {
             && task.outside.is_away()
             && task.outside.due(task.end, statement.step.wait_after_s()) <= self.at;
         if is_overdue && (statement.is_fresh || stated != last) {
-            task.outside.put_off(self.at);
+            task.outside.postpone(self.at);
         }
     }
 
@@ -278,7 +278,7 @@ impl Carrier<'_> {
 
         if step.wait_s > 0 && !step.outside_step.is_empty() {
             last.outside.stage = last.outside.stage.max(OutsideStage::Open);
-            last.outside.put_off(self.at);
+            last.outside.postpone(self.at);
         } else if last.is_assumed {
             last.interrupt();
         }

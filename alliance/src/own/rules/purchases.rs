@@ -51,7 +51,7 @@ impl State {
     }
 
     /// Counts on overdue purchases in mid-route a day later, each day, as on parts at a vendor.
-    pub(super) fn put_off_purchases(&self, book: &Book, plan: &Plan, arrivals: &mut [Arrival]) {
+    pub(super) fn postpone_purchases(&self, book: &Book, plan: &Plan, arrivals: &mut [Arrival]) {
         for bought in awaited(book, plan).into_iter().filter(|it| !self.is_purchase_made(*it)) {
             let arrival = arrivals.iter_mut().find(|it| it.booking == bought.booking);
             let Some(at) = arrival.and_then(|it| it.at.as_mut()) else { continue };
@@ -107,7 +107,7 @@ impl State {
         let mut rows = Rows::of(&book, &plan);
 
         mark_bought(&mut rows, book.position(purchase.number)?, purchase);
-        rows.follow_wholes(self.now);
+        rows.sync_sub_lots(self.now);
         rows.store(&mut book, &mut plan);
 
         self.own.put_book(Arc::new(book));

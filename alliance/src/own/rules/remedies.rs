@@ -213,7 +213,7 @@ impl Editor<'_> {
             let task = self.task(run);
             report_outside(task, report.progress, at);
             if task.is_awaited() && task.ready_at(step) <= at {
-                task.outside.put_off(at);
+                task.outside.postpone(at);
             }
         }
 

@@ -132,7 +132,7 @@ impl Editor<'_> {
         });
         let mut row = Row { record, route, outlook: Outlook::default() };
         if let Some(old) = old.filter(|_| self.change.is_import) {
-            self.follow_new_machines(&mut row, old, &origins);
+            self.leave_removed_machines(&mut row, old, &origins);
         }
 
         if reopened.is_some() {
@@ -244,7 +244,7 @@ impl Editor<'_> {
     }
 
     /// A step whose machines the export has changed leaves the machine that it was pinned to or ran on.
-    fn follow_new_machines(&self, row: &mut Row, old: &Row, origins: &[Origin]) {
+    fn leave_removed_machines(&self, row: &mut Row, old: &Row, origins: &[Origin]) {
         let order = &row.record.order;
 
         for (k, (task, origin)) in row.route.iter_mut().zip(origins).enumerate() {

@@ -18,6 +18,7 @@ use crate::own::view::pool_time;
 use crate::schedule::line::{Phase, Station};
 use crate::schedule::rescheduling::Cause;
 use crate::shopfloor::pace::{Pace, implausible, question};
+use crate::shopfloor::reports::CountSource;
 use crate::state::State;
 use millpool_messages::{Message, msg};
 use std::sync::Arc;
@@ -46,7 +47,7 @@ impl State {
             let member = self.plant(plant)?.member.clone();
             self.assume_own_progress(&member);
         }
-        self.apply_own_event(plant, event, Reporter::Person { is_confirmed })
+        self.apply_own_event(plant, event, Reporter::Person { is_confirmed }, CountSource::Entered)
     }
 
     /// A report can arrive before a tick that is due. A step that was assumed only after the report would start on the machine
@@ -58,11 +59,22 @@ impl State {
     }
 
     /// An agent's report.
-    pub(crate) fn take_own_event(&mut self, plant: &PlantId, event: &Event) -> Result<(), Refusal> {
-        self.apply_own_event(plant, event, Reporter::Agent)
+    pub(crate) fn take_own_event(
+        &mut self,
+        plant: &PlantId,
+        event: &Event,
+        source: CountSource,
+    ) -> Result<(), Refusal> {
+        self.apply_own_event(plant, event, Reporter::Agent, source)
     }
 
-    fn apply_own_event(&mut self, plant: &PlantId, event: &Event, reporter: Reporter) -> Result<(), Refusal> {
+    fn apply_own_event(
+        &mut self,
+        plant: &PlantId,
+        event: &Event,
+        reporter: Reporter,
+        source: CountSource,
+    ) -> Result<(), Refusal> {
         let by_hand = reporter != Reporter::Agent;
         let (Happening::Started { booking: id, operation }
         | Happening::Progress { booking: id, operation, .. }
@@ -95,8 +107,7 @@ impl State {
         check_report(&plan.tasks[t], spare, &event.what, by_hand)?;
 
         let hours = Hours::new(&plan.working[m as usize].windows, pool_time(self.station(&event.machine)?));
-        let running =
-            Some(&plan.tasks[t]).filter(|task| task.stage == Stage::Running && self.follows_floor());
+        let running = Some(&plan.tasks[t]).filter(|task| task.stage == Stage::Running && self.tracks_floor());
         let pace = running.map(|task| pace_of(task, &book.orders[o].order.steps[k], &hours, at));
         if let (Some(pace), Happening::Progress { pieces_good, .. }) = (pace, &event.what) {
             let known_s = hours.free_s(at, plan.tasks[t].end);
@@ -151,7 +162,7 @@ impl State {
         }
         if matches!(event.what, Happening::Finished { .. }) {
             plan.tasks[t].pieces_assumed = 0;
-            plan.tasks[t].count_source = self.reported_count_source(event, by_hand);
+            plan.tasks[t].count_source = self.reported_count_source(event, source);
         }
         resize(&mut plan, o);
 
@@ -183,7 +194,7 @@ impl State {
     fn balance_runs(&mut self, mut book: Book, plan: &mut Plan, order: usize) {
         let mut rows = Rows::of(&book, plan);
         rows.balance(order, self.now);
-        rows.follow_wholes(self.now);
+        rows.sync_sub_lots(self.now);
         rows.seat(&self.own_fleet(&book), self.now);
 
         rows.store(&mut book, plan);
@@ -220,7 +231,7 @@ impl State {
         let reason = DisturbanceCause::Overrun.message();
         let cause =
             Cause { kind: DisturbanceKind::Overrun, machine: machine.clone(), reason, before: &before };
-        self.put_off(&id, operation, rest.end, &cause);
+        self.right_shift(&id, operation, rest.end, &cause);
         let is_harmless = self.changes.bookings.values().all(|lot| {
             let Some(was) = before.bookings().get(&lot.id).filter(|was| !Arc::ptr_eq(was, lot)) else {
                 return true;

@@ -9,6 +9,7 @@ use crate::orders::eligibility::eligible;
 use crate::orders::lots::Whole;
 use crate::orders::options::{BookedAnswer, OrderOptions};
 use crate::orders::price;
+use crate::state::BookingRule;
 
 const ONE_OFF_MAX_FEN: i64 = 1_000_000_000;
 
@@ -224,7 +225,10 @@ impl State {
                 msg!("enquiry-booked-otherwise", "an answer is booked at its own plant, and without a hold");
             return Err(Refusal::new(Reason::InvalidField, message));
         }
-        self.check_credit_for(buyer, if self.has_lines(id) { 0 } else { answer.one_off_fen })?;
+        self.check_credit_for(
+            buyer,
+            if self.applies(BookingRule::OneOffLines, id) { 0 } else { answer.one_off_fen },
+        )?;
         let mut enquiry = self.own_enquiry(buyer, &answer.enquiry)?;
         enquiry
             .plants

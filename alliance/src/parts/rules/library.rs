@@ -143,7 +143,7 @@ impl State {
         oldest.is_some_and(|(_, _, key)| self.parts.take_part(&key).is_some())
     }
 
-    pub(super) fn follow_library(&mut self) {
+    pub(super) fn update_library(&mut self) {
         let named = self
             .changes
             .bookings

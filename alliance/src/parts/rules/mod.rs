@@ -63,11 +63,11 @@ impl State {
     }
 
     /// Brings enquiries and libraries up to date after an entry. Bookings above `known` are new.
-    pub(crate) fn follow_parts(&mut self, known: u64) -> Result<(), Refusal> {
+    pub(crate) fn reconcile_parts(&mut self, known: u64) -> Result<(), Refusal> {
         if self.bookings_given > known {
             self.book_answer(BookingId::numbered(self.bookings_given))?;
         }
-        self.follow_library();
+        self.update_library();
         Ok(())
     }
 

@@ -156,7 +156,7 @@ impl State {
         }
     }
 
-    fn revocation(&self, role: Role, id: &PrincipalId) -> Option<Membership> {
+    pub(super) fn revocation(&self, role: Role, id: &PrincipalId) -> Option<Membership> {
         let account = Account::of(&Caller { role, id: id.clone() });
         let account =
             account.filter(|account| self.has(Feature::CompanyAccess) && self.knows_company(account))?;
@@ -209,16 +209,6 @@ impl State {
             self.on_status_requested(&Membership { status: CompanyStatus::Active, ..old })?;
         }
         Ok(reply)
-    }
-
-    /// Suspends the companies that were revoked in an older format. Their planned work stays.
-    pub(crate) fn suspend_revoked(&mut self) {
-        let revoked = self.principals().values().filter(|principal| principal.revoked);
-        for membership in
-            revoked.filter_map(|principal| self.revocation(principal.role, &principal.id)).collect::<Vec<_>>()
-        {
-            self.access.memberships.put(membership.account.clone(), membership);
-        }
     }
 
     pub(super) fn link_company(&mut self, id: &MemberId, buyer: Option<PrincipalId>) -> Result<(), Refusal> {

@@ -3,7 +3,7 @@
 use crate::base::encoding::encode;
 use crate::orders::agreement::{
     AgreedRate, Agreement, FixedPrice, Line, LineKind, LossCredit, LotPrices, OfferTerms, OfferedPrice,
-    ProposedPrice, SharedDelivery, Sheet,
+    PriceLines, ProposedPrice, SharedDelivery,
 };
 use crate::orders::order::Objective;
 use crate::supplies::Supplies;
@@ -13,7 +13,7 @@ encode! { struct Supplies { material, outside_steps, delivery } }
 encode! { struct AgreedRate { machine, setup_fen_per_hour, run_fen_per_hour } }
 encode! { struct SharedDelivery { plant, minimum_fen, due, orders } }
 encode! {
-    struct Agreement { booking, objective, promised_by, deadline, rates, supplies, sheet }
+    struct Agreement { booking, objective, promised_by, deadline, rates, supplies, price_lines }
     later { 20: deliveries, 21: delivered_with }
 }
 encode! {
@@ -27,7 +27,7 @@ encode! {
     }
 }
 encode! { struct LossCredit { kind, lot, operation, member, posted } }
-encode! { struct Sheet { lines, credits, proposed } }
+encode! { struct PriceLines { lines, credits, proposed } }
 encode! { struct ProposedPrice { job, fen_per_piece } }
 encode! { struct FixedPrice { operation, plant, fen_per_piece } }
 encode! { struct LotPrices { lot, prices } }

@@ -118,7 +118,7 @@ encode! {
     }
 }
 
-// Dossiers.
+// OutcomeTables.
 encode! { struct PolicyExtension {} later { 1: fair_outcomes, 2: adaptive_reserves, 3: overtime_limit_fen } }
 encode! {
     enum DisagreementKind {
@@ -168,7 +168,7 @@ encode! { struct Mark { subject, kind, other } }
 encode! { struct Processor { name, address, contact_name, contact_phone } }
 encode! { struct NamedStop { stop, processor } }
 encode! {
-    struct Dossier { booking, lots, disagreements, losses, movements, payments, pay_limits, fees, marks, processors }
+    struct OutcomeRecord { booking, lots, disagreements, losses, movements, payments, pay_limits, fees, marks, processors }
     later { 1: claims, 2: steps }
 }
 encode! { struct TakenStep { event, action } }

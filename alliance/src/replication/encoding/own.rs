@@ -3,10 +3,10 @@
 use crate::base::encoding::encode;
 use crate::capacity::zone::ZoneOffsets;
 use crate::own::{
-    Arrival, Book, Choice, ChoiceKind, Edit, ExtraTime, Intent, Interruption, Link, MachineSettings, Need,
-    Outlook, Outside, OutsideReport, OutsideStage, OwnChange, OwnOrder, OwnStep, Pin, Plan, PlantSettings,
-    PoolMove, Priority, Purchase, Record, Resource, Seat, Site, Split, Stage, StandIn, Stated, StatedOutside,
-    Stop, SubLot, TakenBack, Task, Tool, WorkingTime,
+    Arrival, Book, Choice, ChoiceKind, Edit, ExtraTime, Intent, Interruption, Link, MachineSettings, Outlook,
+    Outside, OutsideReport, OutsideStage, OwnChange, OwnOrder, OwnStep, Pin, Plan, PlantSettings, PoolMove,
+    Priority, Purchase, Record, Resource, Seat, Site, Split, Stage, StandIn, Stated, StatedOutside, Stop,
+    SubLot, TakenBack, Task, Tool, ToolRequirement, WorkingTime,
 };
 
 encode! { enum Priority { Unspecified = 0, Low = 1, Normal = 2, High = 3 } }
@@ -67,7 +67,7 @@ encode! {
     later { 1: tools, 2: overtime, 3: interruptions, 4: outside_reports, 5: stand_ins, 6: is_sync }
 }
 encode! { struct Tool { plant, name, units, shifts, remove } }
-encode! { struct Need { resource, is_setup_only } }
+encode! { struct ToolRequirement { resource, is_setup_only } }
 encode! { struct ExtraTime { plant, machine, window, remove } }
 encode! { struct SubLot { number, step } }
 encode! { struct Split { number, step, pieces } }

@@ -32,7 +32,7 @@ encode! {
     with |sink,
         holidays, vat, slots, overtime, risks, supplies, reminders, agreements, reports, indications,
         format, format_since, restorations, sessions_given, catalogue, capacity, orders, schedule, shopfloor, ledger, people,
-        access, fulfilment, dossiers, parts, learning, documents, notifications, idempotency, own, feeds,
+        access, fulfilment, outcomes, parts, learning, documents, notifications, idempotency, own, feeds,
     | {
         let capacity::tables::Stored { members, plants, offers, calendars } = capacity.stored();
         let capacity::holidays::Stored { holidays } = holidays.stored();
@@ -51,7 +51,7 @@ encode! {
         let people::tables::Stored { principals, people, buyers, join_tickets } = people.stored();
         let people::access::Stored { profiles, tokens, issuers, memberships, links, viewer: _ } = access.stored();
         let fulfilment::Stored { travellers, companies, alerts, hourly } = fulfilment.stored();
-        let fulfilment::StoredDossiers { dossiers, policy: policy_extension } = dossiers.stored();
+        let fulfilment::StoredOutcomes { records, policy: policy_extension } = outcomes.stored();
         let fulfilment::feed::Stored { feeds, items: feed_items } = feeds.stored();
         let parts::Stored { library, enquiries } = parts.stored();
         let learning::Stored { series, promises, days, plans, refused, hours, cursor } = learning.stored();
@@ -82,7 +82,7 @@ encode! {
             100: (travellers, companies, alerts, hourly) => [travellers, companies, hourly],
             // Refused demand and members' hours arrive with a cursor.
             110: ((series, promises, days, plans), (refused, hours, cursor)) => [series, promises, days, plans, cursor],
-            180: (dossiers, policy_extension) => [dossiers, policy_extension],
+            180: (records, policy_extension) => [records, policy_extension],
             160: (library, enquiries) => [library, enquiries],
             170: (books, own_plans, staged) => [books, staged],
         }

@@ -361,7 +361,7 @@ impl State {
     }
 
     /// A booking has changed: its sessions follow its windows, and end where their ground is gone.
-    pub(crate) fn follow_sessions(&mut self, booking: &Booking) {
+    pub(crate) fn reconcile_sessions(&mut self, booking: &Booking) {
         let open: Vec<_> =
             self.sessions_of(&booking.id).filter(|session| session.is_open()).cloned().collect();
         for session in open {

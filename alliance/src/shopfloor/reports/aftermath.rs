@@ -29,7 +29,7 @@ impl State {
                 | Command::Arrange { .. }
                 | Command::CommitPlan { kind: PlanKind::Optimisation, .. }
         );
-        if is_choice || !self.follows_floor() {
+        if is_choice || !self.tracks_floor() {
             return;
         }
 

@@ -1,10 +1,9 @@
 //! A count's source, from the report to the finished operation.
 
-use super::{CountSource, CountedReport, FinalCount, PendingCount, Tables};
+use super::{CountSource, FinalCount, PendingCount, Tables};
 use crate::base::features::Feature;
-use crate::base::id::{BookingId, MachineId, PlantId};
-use crate::base::refusal::Refusal;
-use crate::command::{Event, Happening, Reply};
+use crate::base::id::{BookingId, MachineId};
+use crate::command::{Event, Happening};
 use crate::orders::booking::Booking;
 use crate::state::State;
 
@@ -17,62 +16,50 @@ impl State {
         count.map(|count| count.source).unwrap_or_default()
     }
 
-    pub(crate) fn report_counted(&mut self, report: &CountedReport) -> Result<Reply, Refusal> {
-        self.require(Feature::CountSources, "count_source")?;
-        self.report(&report.plant, &report.outbox, &report.events, &report.sources)
+    /// Keeps the source of a finish that is held, which can take days.
+    pub(crate) fn hold_count_source(&mut self, event: &Event, source: CountSource) {
+        if let Some((booking, seq, machine)) = held_key(event)
+            && source != CountSource::Unspecified
+        {
+            let pending = PendingCount { booking, machine: machine.clone(), seq, source };
+            self.reports.pending_counts.put((booking, seq, machine), pending);
+        }
     }
 
-    /// Passes an agent's event on, and keeps the source of its count until it is applied.
-    pub(in crate::shopfloor) fn take_counted_event(
-        &mut self,
-        plant: &PlantId,
-        event: &Event,
-        source: CountSource,
-        later: &[Event],
-    ) -> Result<(), Refusal> {
-        let is_stated = source != CountSource::Unspecified
-            && self.stations().get(&event.machine).is_some_and(|station| station.machine.plant == *plant);
-        let (Happening::Finished { booking, .. }, true) = (&event.what, is_stated) else {
-            return self.on_agent_report(plant, event, later);
-        };
+    pub(crate) fn held_count_source(&self, event: &Event) -> CountSource {
+        let pending = held_key(event).and_then(|key| self.reports.pending_counts.get(&key));
+        pending.map(|pending| pending.source).unwrap_or_default()
+    }
 
-        let key = (*booking, event.seq, event.machine.clone());
-        let pending =
-            PendingCount { booking: *booking, machine: event.machine.clone(), seq: event.seq, source };
-        self.reports.pending_counts.put(key.clone(), pending);
-
-        let outcome = self.on_agent_report(plant, event, later);
-        let may_be_held = outcome.is_ok() && !event.what.is_of_own_order() && !self.is_slot(booking);
-        if !may_be_held {
+    pub(crate) fn drop_held_count_source(&mut self, event: &Event) {
+        if let Some(key) = held_key(event) {
             self.reports.pending_counts.take(&key);
         }
-        outcome
     }
 
-    /// The source of the count in a finish that is being applied.
-    pub(crate) fn reported_count_source(&self, event: &Event, is_manual: bool) -> CountSource {
-        let Happening::Finished { booking, pieces_good, pieces_scrapped, by_hand, .. } = event.what else {
+    /// The source of the count in a finish whose reporter has `stated` this one.
+    pub(crate) fn reported_count_source(&self, event: &Event, stated: CountSource) -> CountSource {
+        let Happening::Finished { pieces_good, pieces_scrapped, by_hand, .. } = event.what else {
             return CountSource::Unspecified;
         };
         if !self.has(Feature::CountSources) {
             return CountSource::Unspecified;
         }
 
-        match self.reports.pending_counts.get(&(booking, event.seq, event.machine.clone())) {
+        match stated {
             // A finish without numbers stands for the whole lot.
             _ if pieces_good == 0 && pieces_scrapped == 0 => CountSource::Assumed,
-            Some(pending) => pending.source,
-            None if by_hand || is_manual => CountSource::Entered,
-            None => CountSource::Unspecified,
+            CountSource::Unspecified if by_hand => CountSource::Entered,
+            stated => stated,
         }
     }
 
     /// Stores the source of an applied finish. An hourly slot has no count.
-    pub(in crate::shopfloor) fn record_count_source(&mut self, event: &Event) {
+    pub(crate) fn record_count_source(&mut self, event: &Event, stated: CountSource) {
         let Happening::Finished { booking, operation, .. } = event.what else { return };
 
-        let source = self.reported_count_source(event, false);
-        self.reports.pending_counts.take(&(booking, event.seq, event.machine.clone()));
+        let source = self.reported_count_source(event, stated);
+        self.drop_held_count_source(event);
 
         if source == CountSource::Unspecified || self.is_slot(&booking) {
             self.reports.counts.take(&(booking, operation));
@@ -87,6 +74,12 @@ impl State {
             self.reports.counts.put((to, count.operation), FinalCount { booking: to, ..count });
         }
     }
+}
+
+/// The key under which a finish's source is held; None for any other event.
+fn held_key(event: &Event) -> Option<(BookingId, u64, MachineId)> {
+    let Happening::Finished { booking, .. } = event.what else { return None };
+    Some((booking, event.seq, event.machine.clone()))
 }
 
 impl Tables {

@@ -23,7 +23,7 @@ impl State {
     pub(crate) fn note_named_end(&mut self, id: BookingId, operation: u32, named_end: i64) {
         let times = self.bookings().get(&id).and_then(|lot| self.step_times(lot, operation));
 
-        if let Some(times) = times.filter(|times| self.follows_floor() && times.named_end != named_end) {
+        if let Some(times) = times.filter(|times| self.tracks_floor() && times.named_end != named_end) {
             self.reports.step_times.put((id, operation), StepTimes { named_end, ..times });
         }
     }

@@ -6,8 +6,8 @@ use crate::search::{AllowedMoves, PlacementOption, PlacementRequest};
 use crate::view::View;
 use millpool_alliance::arrange::{Change, Layout, Lot};
 use millpool_alliance::lots::Whole;
-use millpool_alliance::overtime::ApplyWay;
-use millpool_alliance::{BookingId, Caller, Command, Format, Objective, Order, Refusal, State, Terms};
+use millpool_alliance::overtime::PlanChange;
+use millpool_alliance::{BookingId, Caller, Command, Feature, Objective, Order, Refusal, State, Terms};
 use std::sync::Arc;
 
 /// An amendment. Work stays where it is if only dates and limits change and it still meets them, or if it may have begun;
@@ -19,7 +19,7 @@ pub fn amendment(
     order: Arc<Order>,
     terms: &Terms,
 ) -> Result<Proposal, Refusal> {
-    state.require_format(Format::V16, "amending a booking")?;
+    state.require(Feature::SubLots, "amending a booking")?;
     let lots = state.lots_to_amend(caller, &booking)?;
     let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(&booking))?;
     state.check_order(&order)?;
@@ -162,7 +162,7 @@ impl Amendment<'_> {
 
     fn placement_request<'n>(&'n self, order: &'n Order) -> PlacementRequest<'n> {
         let allowed =
-            AllowedMoves { overtime: self.state.format() >= Format::V19, ..AllowedMoves::of(order) };
+            AllowedMoves { overtime: self.state.has(Feature::CombinedOvertime), ..AllowedMoves::of(order) };
         let request = PlacementRequest::new(order, self.terms, allowed);
 
         // A promise before the due date is worth keeping for the same work, but not worth a premium for more.
@@ -229,11 +229,11 @@ impl Amendment<'_> {
     fn command(&self, keeps_lots: bool, option: &PlacementOption) -> Command {
         let command = self.arrange(keeps_lots, option.layout.clone());
         let had_overtime = !self.state.overtime_of(self.whole.first.id).is_empty();
-        if self.state.format() < Format::V19 || option.claims.is_empty() && !had_overtime {
+        if !self.state.has(Feature::CombinedOvertime) || option.claims.is_empty() && !had_overtime {
             return command;
         }
 
-        Command::of_way(ApplyWay {
+        Command::of_plan_change(PlanChange {
             command,
             claims: option.claims.clone(),
             rescued: None,
@@ -243,7 +243,7 @@ impl Amendment<'_> {
     }
 
     fn choice(&self, command: Command) -> Result<Choice, Refusal> {
-        let claims = command.way().map(|way| way.claims.clone()).unwrap_or_default();
+        let claims = command.plan_change().map(|change| change.claims.clone()).unwrap_or_default();
         let (proposal, after) = Proposal::with_state_after(self.state, self.caller, command)?;
         let option = Whole::of(&proposal.lots)
             .and_then(|whole| PlacementOption::of_booked(View::of(&after), whole, Vec::new(), claims));

@@ -8,7 +8,7 @@ use millpool_alliance::arrange::{Change, Layout};
 use millpool_alliance::order::LOTS_MAX;
 use millpool_alliance::overtime::Claim;
 use millpool_alliance::{
-    Booking, Caller, Command, Format, MachineId, Order, PrincipalId, Reason, Refusal, State, Terms,
+    Booking, Caller, Command, Feature, MachineId, Order, PrincipalId, Reason, Refusal, State, Terms,
 };
 use std::sync::Arc;
 
@@ -101,7 +101,7 @@ impl Planned {
             .options
             .as_ref()
             .map_or_else(search::may_overcome, |options| options[0].promised_by > free.due);
-        if !may_help || free.lots_max() == request.order.lots_max() || state.format() < Format::V16 {
+        if !may_help || free.lots_max() == request.order.lots_max() || !state.has(Feature::SubLots) {
             return self;
         }
 

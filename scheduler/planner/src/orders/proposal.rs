@@ -55,13 +55,13 @@ impl Proposal {
     }
 
     fn edited(mut self, edit: impl FnOnce(&mut Change, &mut Layout)) -> Proposal {
-        let mut way = self.command.way().cloned();
+        let mut change = self.command.plan_change().cloned();
         if let Command::Arrange { change, layout } =
-            way.as_mut().map_or(&mut self.command, |way| &mut way.command)
+            change.as_mut().map_or(&mut self.command, |change| &mut change.command)
         {
             edit(change, layout);
         }
 
-        Proposal { command: way.map_or(self.command, Command::of_way), ..self }
+        Proposal { command: change.map_or(self.command, Command::of_plan_change), ..self }
     }
 }

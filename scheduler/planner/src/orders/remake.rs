@@ -5,11 +5,11 @@ use super::proposal::Proposal;
 use crate::search::{AllowedMoves, PlacementOption, PlacementRequest};
 use millpool_alliance::arrange::Change;
 use millpool_alliance::lots::Whole;
-use millpool_alliance::{BookingId, Caller, Command, Format, Refusal, State, Terms};
+use millpool_alliance::{BookingId, Caller, Command, Feature, Refusal, State, Terms};
 
 /// The remake of the pieces missing from a short delivery.
 pub fn remake(state: &State, caller: &Caller, booking: BookingId) -> Result<Proposal, Refusal> {
-    state.require_format(Format::V16, "a remake")?;
+    state.require(Feature::SubLots, "a remake")?;
     let lots = state.lots_for(caller, &booking)?;
     let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(&booking))?;
     let mut order = state.remake_order(whole)?;

@@ -78,7 +78,7 @@ pub fn repair(state: &State, member: &MemberId, effort: Effort) -> Option<Edit> 
     let state = View::of(state);
     let search = Search { state, effort, control: &Control::default() };
     let present = search.judge(state.own_edit(member, OwnChange::default()).ok()?).ok()?;
-    let best = if state.follows_floor() {
+    let best = if state.tracks_floor() {
         room::by_waiting(&search, search.resequence(present.clone(), (0, 99)))
     } else {
         improve(&search, present.clone(), false).0

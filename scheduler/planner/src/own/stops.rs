@@ -2,7 +2,7 @@
 
 use super::search::{Candidate, Search};
 use super::{makes_late, sequence};
-use millpool_alliance::Format;
+use millpool_alliance::Feature;
 use millpool_alliance::own::{Edit, OrderView, OwnPlan, OwnStatus, Stage, Stop};
 
 /// A lot waits for a repair that takes less time than this, unless that makes an order late.
@@ -71,7 +71,7 @@ fn end_of(candidate: &Candidate, stop: Stop) -> Option<i64> {
 
 /// The better of `plan` and one that interrupts steps.
 pub(super) fn choose(search: &Search<'_>, plan: Candidate) -> Candidate {
-    if search.state.format() < Format::V19 {
+    if !search.state.has(Feature::OwnShopModel) {
         return plan;
     }
 

@@ -17,7 +17,7 @@ struct Inputs {
     held: Option<Windows>,
     spare_overtime: Option<Windows>,
     open: Windows,
-    own_work: Windows,
+    teardowns: Windows,
 }
 
 pub(super) struct Built {
@@ -49,7 +49,7 @@ impl Pool {
             held: self.held_time(m),
             spare_overtime: self.spare_overtime(m),
             open: self.stations[m].open.clone(),
-            own_work: self.stations[m].own_work.clone(),
+            teardowns: self.stations[m].teardowns().clone(),
         }
     }
 
@@ -82,8 +82,8 @@ impl Pool {
 impl Inputs {
     /// The time for pool work, and the time that such work must not span.
     fn open_and_teardowns(&self) -> (Windows, Windows) {
-        let Some(held) = &self.held else { return (self.open.clone(), self.own_work.clone()) };
-        let teardowns = Windows::union(self.own_work.iter().chain(held.iter()).copied());
+        let Some(held) = &self.held else { return (self.open.clone(), self.teardowns.clone()) };
+        let teardowns = Windows::union(self.teardowns.iter().chain(held.iter()).copied());
 
         (self.open.without(held.iter().copied()), teardowns)
     }

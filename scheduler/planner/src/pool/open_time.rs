@@ -71,7 +71,7 @@ fn shortage_of(state: View<'_>, order: &Order, k: usize) -> Option<Message> {
         let open: Vec<Window> = windows(state, station, order, LATEST).collect();
         for window in &open {
             let Some(end) = at(order.quantity, window.start).end_in(&station.open, 0) else { continue };
-            if !station.spans_own_work(Window::new(window.start, end)) {
+            if !station.spans_teardown(Window::new(window.start, end)) {
                 return None;
             }
             meets_own_work = true;

@@ -117,7 +117,7 @@ fn turning_the_rule_on_moves_nothing() {
     block(&mut alliance, on(1, 10), on(1, 16));
     block(&mut alliance, on(2, 9), on(2, 12));
     let old = book_soonest(&mut alliance, lot(40)).unwrap();
-    assert!(alliance.station("m1").own_work.is_empty());
+    assert!(alliance.station("m1").teardowns().is_empty());
     set_rule(&mut alliance, true);
     let new = book_soonest(&mut alliance, lot(40)).unwrap();
     block(&mut alliance, on(5, 9), on(5, 12));

@@ -49,7 +49,7 @@ fn first_step(state: View<'_>, lot: &Booking) -> Option<usize> {
         && !lot.order.is_slot()
         && !awaits_promise(state, lot);
 
-    first_free_step(state, lot).filter(|_| state.follows_floor() && has_claim && is_online && !is_stranded)
+    first_free_step(state, lot).filter(|_| state.tracks_floor() && has_claim && is_online && !is_stranded)
 }
 
 fn job_of(state: View<'_>, pool: &Pool, lot: &Booking, from: usize, kept: Keep) -> Option<Job> {

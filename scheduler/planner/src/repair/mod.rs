@@ -98,7 +98,7 @@ pub(crate) fn within_limit(
 #[doc(hidden)]
 pub fn left_shift(state: &State, machines: &BTreeSet<MachineId>) -> Option<Command> {
     let state = View::of(state);
-    if !state.follows_floor() || machines.is_empty() {
+    if !state.tracks_floor() || machines.is_empty() {
         return None;
     }
 

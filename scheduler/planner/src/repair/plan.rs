@@ -2,7 +2,7 @@
 
 use crate::search::PlacementOption;
 use crate::view::{Scratch, View};
-use millpool_alliance::overtime::{ApplyWay, Claim};
+use millpool_alliance::overtime::{Claim, PlanChange};
 use millpool_alliance::{Booking, BookingId, Command, Move, PlanFigures, PlanKind};
 
 /// The moves that repair a lot, with the overtime and the sub-lots that they need.
@@ -66,7 +66,7 @@ impl Repair {
             return command;
         }
 
-        Command::of_way(ApplyWay {
+        Command::of_plan_change(PlanChange {
             command,
             claims: self.claims,
             rescued: Some(lot),
@@ -83,7 +83,7 @@ impl Repair {
 
 /// The command for moves that have timed whole queues.
 pub(super) fn queues_command(moves: Vec<Move>, base_revision: u64) -> Command {
-    Command::of_way(ApplyWay {
+    Command::of_plan_change(PlanChange {
         command: Command::CommitPlan {
             kind: PlanKind::Repair,
             base_revision,

@@ -272,7 +272,7 @@ fn judge(state: View<'_>, lot: &Booking, repair: &Repair) -> Option<RepairCost> 
         fen: own_fen
             + others_fen
             + premium_fen
-            + plant_changes_fen * if state.follows_floor() { PLANT_CHANGE_FACTOR } else { 1 },
+            + plant_changes_fen * if state.tracks_floor() { PLANT_CHANGE_FACTOR } else { 1 },
         short_bp,
         plant_changes_fen,
         completes_at: forecast.planned_at,

@@ -143,14 +143,14 @@ impl SpeculativeState {
         let is_short =
             |lot: &Arc<Booking>| !lot.is_open() && lot.steps.iter().any(|step| step.pieces_scrapped > 0);
         self.time_freed |= outcome.changes.bookings.values().any(is_short);
-        if self.state.follows_floor() && changes_floor(&entry.command) {
+        if self.state.tracks_floor() && changes_floor(&entry.command) {
             self.changed.extend(outcome.changes.machines.iter().cloned());
         }
     }
 
     /// Notes the machines on which an earlier start was offered and not taken, at most once a minute.
     pub(crate) fn note_lapsed_starts(&mut self, now: i64) {
-        if self.state.follows_floor() && now >= self.lapses_noted_at + TICK_S {
+        if self.state.tracks_floor() && now >= self.lapses_noted_at + TICK_S {
             self.lapses_noted_at = now;
             self.changed.extend(repair::queues::with_lapsed_start(View::of(&self.state.as_of(now))));
         }

@@ -30,7 +30,7 @@ pub(crate) use request::{AllowedMoves, Displaced, PlacementRequest, Proposed, ai
 use crate::pool::Pool;
 use crate::view::View;
 use memo::Memo;
-use millpool_alliance::{Format, Objective, Reason, Refusal};
+use millpool_alliance::{Feature, Objective, Reason, Refusal};
 use request::Context;
 use strategy::{Kind, Strategy};
 
@@ -172,13 +172,13 @@ impl<'a> Search<'a> {
 
     fn allows(&self, kind: Kind) -> bool {
         let allowed = self.context.request.allowed;
-        let format = match kind {
-            Kind { overtime: false, .. } => Format::V16,
-            Kind { splits: false, moves: false, .. } => Format::V18,
-            _ => Format::V19,
+        let feature = match kind {
+            Kind { overtime: false, .. } => Feature::SubLots,
+            Kind { splits: false, moves: false, .. } => Feature::Overtime,
+            _ => Feature::CombinedOvertime,
         };
 
-        self.context.state.format() >= format
+        self.context.state.has(feature)
             && (!kind.splits || allowed.lots_max > 1)
             && (!kind.moves || allowed.moves)
             && (!kind.overtime || self.has_overtime())

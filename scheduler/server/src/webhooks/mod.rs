@@ -20,6 +20,7 @@ use check::WebhooksCheck;
 use file::Webhook;
 use message::{Detail, Message};
 use millpool_alliance::Command;
+use millpool_alliance::Feature;
 use millpool_alliance::notifications::Cursor;
 use pace::{Pace, RETRY_PAUSE_MAX_S, retry_pause};
 use send::{Failure, Kind};
@@ -209,7 +210,7 @@ async fn report_risks(core: &Core) {
 /// Waits until this node leads a cluster whose format has the outbox.
 async fn leading(core: &Core) {
     while !core.consensus.leadership().is_ready
-        || core.consensus.with_view(|view| view.state.0.format() < millpool_alliance::Format::V16)
+        || core.consensus.with_view(|view| !view.state.0.has(Feature::Webhooks))
     {
         sleep(POLL).await;
     }

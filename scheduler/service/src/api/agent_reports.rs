@@ -4,7 +4,7 @@ use crate::wire::{Mapped as _, agent as wire};
 use millpool_alliance::documents::Extension;
 use millpool_alliance::progress::EVENTS_MAX;
 use millpool_alliance::reports::{CountSource, CountedReport};
-use millpool_alliance::{Command, Format, PlantId, Reason, Refusal, State};
+use millpool_alliance::{Command, Feature, Format, PlantId, Reason, Refusal, State};
 use millpool_messages::{Message, msg};
 use millpool_proto::v1::{self, agent_event::What};
 use std::sync::Arc;
@@ -23,7 +23,8 @@ pub(super) fn command(
 
     let sources: Vec<CountSource> = events.iter().map(count_source).collect();
     let events = events.into_iter().map(wire::read_event).collect::<Result<_, _>>()?;
-    if format < Format::V19 || sources.iter().all(|source| *source == CountSource::Unspecified) {
+    if !format.has(Feature::CountSources) || sources.iter().all(|source| *source == CountSource::Unspecified)
+    {
         return Ok(Command::Report { plant, outbox, events });
     }
 
@@ -48,5 +49,5 @@ pub(super) fn refused_event(seq: u64, reason: &str) -> v1::RefusedEvent {
 /// The refusals whose acknowledgement may have been lost; None if the format does not keep them.
 pub(super) fn recent_refusals(state: &State, plant: &PlantId, outbox: &str) -> Option<Vec<v1::RefusedEvent>> {
     let refused = state.refused_reports(plant, outbox).map(|row| refused_event(row.seq, &row.reason));
-    (state.format() >= Format::V19).then(|| refused.collect())
+    (state.has(Feature::StoredRefusals)).then(|| refused.collect())
 }

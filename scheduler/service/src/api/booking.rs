@@ -16,7 +16,7 @@ use millpool_alliance::refusal::{text, within};
 use millpool_alliance::registry::Role;
 use millpool_alliance::window::LATEST;
 use millpool_alliance::{
-    Booking, BookingId, Command, Format, MachineId, Outcome, Reason, Refusal, State, Terms,
+    Booking, BookingId, Command, Feature, MachineId, Outcome, Reason, Refusal, State, Terms,
 };
 use millpool_messages::msg;
 use millpool_proto::v1;
@@ -90,7 +90,7 @@ fn unique_line(request: &v1::BookRequest) -> Option<OrderLine> {
 fn check_unique(core: &Core, caller: &Caller, line: &OrderLine) -> Result<(), Refusal> {
     text("order.reference", line.reference.trim(), 1, REFERENCE_LENGTH_MAX)?;
     core.consensus.with_view(|view| {
-        view.state.0.require_format(Format::V19, "unique_reference")?;
+        view.state.0.require(Feature::Purchases, "unique_reference")?;
         view.state.0.check_unique_reference(&caller.id, line)
     })
 }

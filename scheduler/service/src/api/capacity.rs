@@ -11,7 +11,7 @@ use millpool_alliance::overtime::OvertimeTerms;
 use millpool_alliance::planning::Planning;
 use millpool_alliance::registry::{Machine, Plant, Role};
 use millpool_alliance::zone::ZoneOffsets;
-use millpool_alliance::{Command, Format, OfferId, PlantId, Reason, Refusal, Reply, State};
+use millpool_alliance::{Command, Feature, OfferId, PlantId, Reason, Refusal, Reply, State};
 use millpool_messages::{Message, msg};
 use millpool_proto::v1;
 use std::collections::BTreeMap;
@@ -179,9 +179,9 @@ fn lend(
     let plant = &station.machine.plant;
     let plant = state.plants().get(plant).ok_or_else(|| Refusal::unknown("plant_id", plant))?;
     if offer.standing {
-        state.require_format(Format::V16, "a standing offer")?;
+        state.require(Feature::PlantCalendars, "a standing offer")?;
     }
-    if state.format() < Format::V16 && overtime.is_none() {
+    if !state.has(Feature::PlantCalendars) && overtime.is_none() {
         return offer.expand(&plant.time_zone).map(|()| Command::CreateOffer(offer));
     }
     offer.check()?;

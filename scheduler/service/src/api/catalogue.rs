@@ -6,7 +6,7 @@ use super::{Core, key};
 use crate::wire::{catalogue as wire, registry, required};
 use millpool_alliance::command::Caller;
 use millpool_alliance::registry::Machine;
-use millpool_alliance::{Command, Refusal, Reply, State};
+use millpool_alliance::{Command, Feature, Refusal, Reply, State};
 use millpool_proto::v1;
 use std::sync::Arc;
 use tonic::Status;
@@ -66,8 +66,7 @@ pub(super) fn resolve_order(state: &State, order: &mut v1::Order) -> Result<(), 
         }
     }
     // Round stock could be ordered before its shape was stored.
-    if let Some(details) = order.details.as_mut().filter(|_| state.format() < millpool_alliance::Format::V17)
-    {
+    if let Some(details) = order.details.as_mut().filter(|_| !state.has(Feature::OrderOptions)) {
         details.diameter_mm = 0;
     }
     if let Some(options) = &mut order.options {

@@ -8,7 +8,7 @@ use millpool_alliance::command::Caller;
 use millpool_alliance::documents::{Document, DocumentKey, DocumentKind};
 use millpool_alliance::refusal::within;
 use millpool_alliance::registry::Role;
-use millpool_alliance::{Command, Format, PlantId, PrincipalId, Reason, Refusal, State};
+use millpool_alliance::{Command, Feature, PlantId, PrincipalId, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use tonic::Status;
@@ -73,9 +73,9 @@ impl<'a> Layout<'a> {
     /// Earlier formats have only the company's mapping, which one of several plants must not change.
     fn key_to_write(&self, state: &State) -> Result<DocumentKey, Refusal> {
         if self.check_plant(state)? > 1 && self.is_limited {
-            state.require_format(Format::V19, "plant_id")?;
+            state.require(Feature::PlantMappings, "plant_id")?;
         }
-        Ok(self.key(self.plant.as_ref().filter(|_| state.format() >= Format::V19)))
+        Ok(self.key(self.plant.as_ref().filter(|_| state.has(Feature::PlantMappings))))
     }
 }
 

@@ -7,7 +7,7 @@ use super::plan::last_optimisation;
 use super::{Core, operator};
 use crate::planner::{Failure, lost_hours};
 use millpool_alliance::learning::{Demand, DemandReport, PlanPoint, ReviewCursor};
-use millpool_alliance::{Caller, Command, Format, Operation, Order, PrincipalId, Reason};
+use millpool_alliance::{Caller, Command, Feature, Operation, Order, PrincipalId, Reason};
 use millpool_proto::v1;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -164,7 +164,7 @@ impl Core {
     /// Records committed optimisations until the state does. Followers do so too, so the series survives a failover.
     pub(super) async fn record_optimisations(self) {
         let mut seen = 0;
-        let is_needed = || self.consensus.with_view(|view| view.state.0.format() < Format::V17);
+        let is_needed = || self.consensus.with_view(|view| !view.state.0.has(Feature::Histories));
         while is_needed() && self.history.wait_after(seen).await {
             seen = self.history.newest();
             if let Some(optimisation) = self.consensus.with_view(|view| last_optimisation(&view.state.0)) {

@@ -41,6 +41,7 @@ mod instance;
 mod join;
 mod last_disturbance;
 mod learning;
+mod legacy;
 mod list_length;
 mod list_limits;
 mod offline;

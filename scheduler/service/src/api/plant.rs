@@ -12,7 +12,9 @@ use millpool_alliance::command::{Caller, Request as RequestKey};
 use millpool_alliance::import::{IMPORT_ROWS_MAX, Import, Row, RowRefusals};
 use millpool_alliance::planning::{Blocking, Planned, Planning};
 use millpool_alliance::refusal::within;
-use millpool_alliance::{Command, Entry, Format, MachineId, Outcome, PlantId, Reason, Refusal, Reply, State};
+use millpool_alliance::{
+    Command, Entry, Feature, MachineId, Outcome, PlantId, Reason, Refusal, Reply, State,
+};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use std::collections::BTreeSet;
@@ -174,7 +176,7 @@ fn check_import(
     now: i64,
     request: v1::ImportMachinesRequest,
 ) -> Result<(Import, Planned, RowRefusals), Refusal> {
-    state.require_format(Format::V16, "a machine import")?;
+    state.require(Feature::PlantCalendars, "a machine import")?;
     let plant = PlantId::parse(&request.plant_id)?;
     check_visible(state, caller, "plant_id", &plant)?;
     let (mut rows, mut refusals) = (Vec::new(), RowRefusals::new());

@@ -3,7 +3,7 @@
 use crate::wire::registry;
 use millpool_alliance::fulfilment::{PolicyChange, PolicyExtension};
 use millpool_alliance::registry::Policy;
-use millpool_alliance::{Command, Format, State};
+use millpool_alliance::{Command, Feature, State};
 use millpool_proto::v1;
 
 /// A policy as the API shows it.
@@ -44,7 +44,7 @@ pub(super) fn command(
 
 /// The extension of the recommended preset, as far as the cluster's format can store it.
 fn recommended(state: &State) -> PolicyExtension {
-    if state.format() >= Format::V18 { PolicyExtension::recommended() } else { state.policy_extension() }
+    if state.has(Feature::FairOutcomes) { PolicyExtension::recommended() } else { state.policy_extension() }
 }
 
 /// The command that stores a policy of the recommended preset.

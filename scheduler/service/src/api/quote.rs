@@ -10,7 +10,7 @@ use crate::planner::{Failure, Offers, PlacementOption, notes};
 use crate::replica::Replica;
 use crate::wire::{Mapped as _, booking as wire};
 use millpool_alliance::window::LATEST;
-use millpool_alliance::{Caller, MachineId, Order, Reason, State, Terms};
+use millpool_alliance::{Caller, Feature, MachineId, Order, Reason, State, Terms};
 use millpool_proto::v1;
 use std::sync::Arc;
 use tonic::Status;
@@ -195,8 +195,7 @@ pub(super) fn option(state: &State, now: i64, order: &Order, option: &PlacementO
             .chain(claims.iter().filter_map(|claim| Some(state.overtime_for(claim)?.firm_at())))
             .fold(now + state.policy().quote_valid_s, i64::min),
         // An older leader would drop them, and take a retried booking for another request.
-        commercial_terms: (state.format() >= millpool_alliance::Format::V16)
-            .then(|| state.policy().commercial.terms.wire()),
+        commercial_terms: (state.has(Feature::Ledger)).then(|| state.policy().commercial.terms.wire()),
         flexible_promised_by_s: match state.service_level_bp() {
             Some(_) => order.due.min(order.deadline.unwrap_or(LATEST)).max(*promised_by_s),
             None => state.promise_for(order, &Terms::default(), forecast),

@@ -127,7 +127,7 @@ pub(super) async fn report_work(
     let mut event = read_report(body).map_err(|r| refused(&r))?;
     core.consensus.with_view(|view| model_energy(&view.state.0, &mut event));
     let lot = event.what.booking().unwrap_or(BookingId::numbered(0));
-    let command = if super::order::is_dated(&request) {
+    let command = if super::legacy::is_dated(&request) {
         let event = Event { at: request.at_s, ..event };
         Command::Fulfil(Box::new(Fulfil::Report(DatedReport {
             event,

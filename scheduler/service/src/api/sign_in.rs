@@ -9,7 +9,7 @@ use crate::wire::{Mapped, people as wire, registry, required};
 use millpool_alliance::ledger::{Account, Actor};
 use millpool_alliance::people::{AccessChange, Credential, Person, Profile, SecondStep, login};
 use millpool_alliance::registry::Role;
-use millpool_alliance::{Caller, Command, Format, Reason, State};
+use millpool_alliance::{Caller, Command, Feature, Reason, State};
 use millpool_locales::{Locale, Translator};
 use millpool_messages::{Message, msg};
 use millpool_proto::{state::v1 as stored, v1, web::v1 as web};
@@ -401,9 +401,9 @@ impl Core {
 
     async fn store(&self, person: &Person, profile: Option<Profile>) -> Result<(), Status> {
         self.linearize().await?;
-        self.applied().require_format(Format::V16, "signing in").map_err(|r| refused(&r))?;
+        self.applied().require(Feature::People, "signing in").map_err(|r| refused(&r))?;
         if profile.is_some() {
-            self.applied().require_format(Format::V17, "two-step sign-in").map_err(|r| refused(&r))?;
+            self.applied().require(Feature::CompanyAccess, "two-step sign-in").map_err(|r| refused(&r))?;
             let put = stored::PutProfile { person: Some(wire::stored(person)), profile: profile.wire() };
             return self.on_leader(STORE_PROFILE, (&operator(), None), false, put, store_profile).await;
         }

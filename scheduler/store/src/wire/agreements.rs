@@ -13,7 +13,7 @@ structs! {
     AgreedRate => pb::AgreedRate { machine: machine_id, setup_fen_per_hour, run_fen_per_hour }
     SharedDelivery => pb::SharedDelivery { plant: plant_id, minimum_fen, due: due_s, orders }
     AgreementImage => pb::AgreementImage { agreements, fixed, offered }
-    Sheet => pb::PriceSheet { lines, credits, proposed }
+    PriceLines => pb::PriceSheet { lines, credits, proposed }
     Line => pb::Line {
         kind, lot, operation, subject, payee, most_fen, pay_fen, minimum_fen, is_kept, waived_fen, posted, entries,
     }
@@ -65,7 +65,7 @@ fn write(own: &Agreement) -> pb::Agreement {
         deadline_s: own.deadline,
         rates: own.rates.wire(),
         supplies: or_default::wire(&own.supplies),
-        sheet: own.sheet.wire(),
+        sheet: own.price_lines.wire(),
         deliveries: own.deliveries.wire(),
         delivered_with: own.delivered_with.wire(),
     }
@@ -78,7 +78,7 @@ fn read(wire: pb::Agreement) -> Result<Agreement, Refusal> {
     own.deadline = wire.deadline_s;
     own.rates = Mapped::read(wire.rates)?;
     own.supplies = or_default::read(wire.supplies)?;
-    own.sheet = Mapped::read(wire.sheet)?;
+    own.price_lines = Mapped::read(wire.sheet)?;
     own.deliveries = Mapped::read(wire.deliveries)?;
     own.delivered_with = Mapped::read(wire.delivered_with)?;
     Ok(own)

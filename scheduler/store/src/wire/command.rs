@@ -6,8 +6,8 @@ use super::order::booked;
 use super::{Mapped, read_format};
 use millpool_alliance::command::{Command, Entry, Event, Happening, PlanFigures, PlanKind, Request};
 use millpool_alliance::ledger::Actor;
-use millpool_alliance::overtime::ApplyWay;
-use millpool_alliance::{Format, MachineId, Reason, Refusal};
+use millpool_alliance::overtime::PlanChange;
+use millpool_alliance::{Feature, Format, MachineId, Reason, Refusal};
 use millpool_messages::msg;
 use millpool_proto::state::v1::{self as pb, entry::Command as Wire};
 use millpool_proto::v1;
@@ -68,7 +68,7 @@ oneof! {
 }
 
 structs! {
-    ApplyWay => pb::ClaimOvertime { command: book & arrange & repair as placing, claims, rescued: rescued_id, sub_lots, times_queues }
+    PlanChange => pb::ClaimOvertime { command: book & arrange & repair as placing, claims, rescued: rescued_id, sub_lots, times_queues }
 }
 map! {
     mod placing, Command => (Option<pb::Book>, Option<pb::Arrange>, Option<pb::CommitPlan>),
@@ -101,7 +101,7 @@ pub fn encode(entry: &Entry, format: Format) -> Vec<u8> {
 /// The bytes of an entry and its actor, which formats before 17 leave out.
 pub fn encode_by(entry: &Entry, actor: Option<&Actor>, format: Format) -> Vec<u8> {
     let mut wire = body::wire(entry);
-    wire.actor = actor.filter(|_| format >= Format::V17).map(|actor| actor.wire());
+    wire.actor = actor.filter(|_| format.has(Feature::ChangeLog)).map(|actor| actor.wire());
     wire.version = format.max(Format::OLDEST).number();
     wire.encode_to_vec()
 }

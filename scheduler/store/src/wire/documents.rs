@@ -21,7 +21,7 @@ map!(Document => pb::Document, |own| write(own), |wire| read(wire));
 
 oneof! {
     mod extension, "document.extension", Extension => Carried {
-        OwnEdit, OwnTables, FairAct, PolicyChange, Dossiers,
+        OwnEdit, OwnTables, FairAct, PolicyChange, OutcomeTables(image): Dossiers => image,
         PutHolidays, HolidayTables, PutVatProfile, VatTables, ExtendSlot, SlotTables,
         LendOvertime, ClaimOvertime, OvertimeTables, RiskTables,
         PutPrices, SupplyTables, SavePlant, MarkRead, ReminderTables, AgreementTables,

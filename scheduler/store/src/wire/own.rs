@@ -5,9 +5,9 @@ use super::convert::{or_default, present, unless_default, windows};
 use millpool_alliance::Refusal;
 use millpool_alliance::own::{
     Arrival, Book, Choice, ChoiceKind, DelayKind, Edit, ExtraTime, Intent, Interruption, Link,
-    MachineSettings, Need, Outlook, Outside, OutsideReport, OutsideStage, OwnChange, OwnImage, OwnOrder,
-    OwnStatus, OwnStep, Pin, Plan, PlantSettings, PoolMove, Priority, Purchase, Record, Resource, Seat, Site,
-    Split, Stage, StandIn, Stated, StatedOutside, Stop, SubLot, TakenBack, Task, Tool, WorkingTime,
+    MachineSettings, Outlook, Outside, OutsideReport, OutsideStage, OwnChange, OwnImage, OwnOrder, OwnStatus,
+    OwnStep, Pin, Plan, PlantSettings, PoolMove, Priority, Purchase, Record, Resource, Seat, Site, Split,
+    Stage, StandIn, Stated, StatedOutside, Stop, SubLot, TakenBack, Task, Tool, ToolRequirement, WorkingTime,
 };
 use millpool_proto::state::v1 as pb;
 use millpool_proto::v1;
@@ -69,7 +69,7 @@ structs! {
         outside_reports, stand_ins, is_sync,
     }
     Tool => v1::OwnResource { plant: plant_id, name, units, shifts, remove }
-    Need => v1::OwnNeed { resource, is_setup_only }
+    ToolRequirement => v1::OwnNeed { resource, is_setup_only }
     ExtraTime => v1::OwnOvertime { plant: plant_id, machine, window as present("change.overtime.window"), remove }
     SubLot => pb::OwnSubLot { number, step }
     Split => pb::OwnSplit { number, step, pieces }

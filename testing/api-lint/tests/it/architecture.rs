@@ -57,7 +57,19 @@ fn one_vocabulary_each() {
 }
 
 #[test]
+fn named_rules() {
+    for folder in ["alliance/src", "scheduler"] {
+        let mut found = lines_with(folder, "Format::V", &["tests", "/api/legacy.rs"]);
+        // The unit tests of this function name the formats that they try.
+        found.retain(|line| !line.contains("check_drawing_name_in("));
+
+        assert_eq!(found, Vec::<String>::new(), "name the rule in alliance/src/base/features.rs");
+    }
+}
+
+#[test]
 fn the_check_finds_what_it_looks_for() {
+    assert!(!lines_with("scheduler", "Format::V", &["tests"]).is_empty());
     assert!(!lines_with("scheduler", "openraft::", &[]).is_empty());
     assert!(!lines_with("scheduler", "millpool_solver::", &[]).is_empty());
     assert!(!lines_with("scheduler", "fjall::", &[]).is_empty());

@@ -73,7 +73,7 @@ impl Plan {
     fn of(state: &State) -> Plan {
         let mut plan = Plan { now: state.now(), freeze_s: state.policy().freeze_s, ..Plan::default() };
         for own in state.own_plans().iter().filter_map(|(member, _)| state.own_plan(member)) {
-            if state.follows_floor() && own.plan.next_due <= state.now() + 60 {
+            if state.tracks_floor() && own.plan.next_due <= state.now() + 60 {
                 plan.reviewed.push(own.book.member.to_string());
             }
             for of in own.orders() {
@@ -143,7 +143,7 @@ impl Counts {
             return Vec::new();
         }
         let cause = match (command.without_overtime(), command.own_edit()) {
-            _ if command.way().is_some_and(|way| way.times_queues) => Cause::Queues,
+            _ if command.plan_change().is_some_and(|change| change.times_queues) => Cause::Queues,
             (_, Some(edit)) => {
                 Cause::Member { member: edit.member.as_str(), takes_back: !edit.taken_back.is_empty() }
             }

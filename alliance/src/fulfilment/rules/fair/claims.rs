@@ -23,13 +23,13 @@ impl State {
 
     /// Whether a job's plant can still claim pieces: it has not sent them back, and no claim is settled.
     pub(super) fn may_claim(&self, t: &Traveller, job: &Job) -> bool {
-        let dossier = self.record_of(job.lot);
+        let outcome = self.record_of(job.lot);
         let is_held = |leg: &Transfer| {
             leg.lot == job.lot && leg.sent_at == 0 && leg.from.plant.as_ref() == Some(&job.plant)
         };
         // A plant returns no blanks of its own, so it has until it acknowledges the end.
         let is_supplied = self.bookings().get(&job.lot).is_some_and(|lot| self.chosen_supplies(lot).material);
-        dossier.mark(job.id, MarkKind::Interrupted).is_some_and(|mark| {
+        outcome.mark(job.id, MarkKind::Interrupted).is_some_and(|mark| {
             t.transfers.iter().any(is_held) || is_supplied && mark.other == 0 && job.acknowledge_by != 0
         })
     }
@@ -57,7 +57,7 @@ impl State {
         let fen = self.pay_limit_fen(lot.id, k, member).unwrap_or(0).min(lot.promise.price.total_fen());
         // The cancellation has paid for a step before the first operation.
         let paid_fen = if k == 0 { self.promised_supplies(&lot).step_before_fen } else { 0 };
-        let fen = match self.has_lines(lot.id) {
+        let fen = match self.applies(BookingRule::SupplyLines, lot.id) {
             true => fen + unused.material_fen.min(self.promised_supplies(&lot).material_fen),
             false => fen - paid_fen - unused.step_after_fen - unused.delivery_fen,
         };

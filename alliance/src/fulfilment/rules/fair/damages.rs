@@ -16,25 +16,25 @@ struct Harm {
 
 impl State {
     fn harm(&self, t: &Traveller, id: u32) -> Option<Harm> {
-        let dossier = self.record_of(t.booking);
+        let outcome = self.record_of(t.booking);
 
         match t.subject(id)? {
             Subject::Transfer(x) => {
                 let leg = &t.transfers[x];
                 let bearer =
-                    dossier.disagreement(id).filter(|_| leg.pieces_received < leg.pieces)?.liable.clone()?;
+                    outcome.disagreement(id).filter(|_| leg.pieces_received < leg.pieces)?.liable.clone()?;
                 let other = if bearer == leg.from.keeper { &leg.to.keeper } else { &leg.from.keeper };
                 let is_final = leg.is_off_account() || self.has_begun_remake(leg.lot);
                 Some(Harm { lot: leg.lot, bearer, recourse: is_final.then(|| other.clone()) })
             }
             Subject::Rejection(_) => {
-                let loss = dossier.losses.iter().find(|loss| loss.subject == id)?;
+                let loss = outcome.losses.iter().find(|loss| loss.subject == id)?;
                 let recourse = self.has_begun_remake(loss.lot).then(|| t.account());
                 Some(Harm { lot: loss.lot, bearer: loss.payer.clone(), recourse })
             }
             Subject::Job(j) => {
                 let job = &t.jobs[j];
-                let scrap = dossier.movements.iter().filter(|line| {
+                let scrap = outcome.movements.iter().filter(|line| {
                     (line.lot, line.kind) == (job.lot, MovementKind::Scrapped)
                         && line.stop.plant.as_ref() == Some(&job.plant)
                 });

@@ -18,15 +18,15 @@ impl State {
             t.jobs.iter().find(|job| job.lot == lot && job.account() == supplier).map(|job| &job.plant);
         let asked = if kind == DisagreementKind::Count { &supplier } else { &objector };
         let answer_by = self.deadline(asked, plant, opened_at, answer_s);
-        let dossier = self.record_mut(lot);
+        let outcome = self.record_mut(lot);
         if let Some(open) =
-            dossier.disagreement_mut(subject).filter(|found| found.is_open() && found.kind == kind)
+            outcome.disagreement_mut(subject).filter(|found| found.is_open() && found.kind == kind)
         {
             (open.supplier_pieces, open.objector_pieces) = (supplier_pieces, objector_pieces);
             return;
         }
-        dossier.disagreements.retain(|found| found.subject != subject);
-        dossier.disagreements.push(Disagreement {
+        outcome.disagreements.retain(|found| found.subject != subject);
+        outcome.disagreements.push(Disagreement {
             subject,
             lot,
             kind,
@@ -87,9 +87,9 @@ impl State {
 
     /// The buyer has the parts, so the plant had the material.
     pub(super) fn confirm_material(&mut self, t: &mut Traveller, lot: BookingId) {
-        let dossier = self.record_mut(lot);
+        let outcome = self.record_mut(lot);
         let is_proven = |found: &mut Disagreement| found.lot == lot && found.kind == DisagreementKind::Unsent;
-        for Disagreement { subject, .. } in dossier.disagreements.extract_if(.., is_proven) {
+        for Disagreement { subject, .. } in outcome.disagreements.extract_if(.., is_proven) {
             t.transfers
                 .iter_mut()
                 .filter(|leg| leg.id == subject)
@@ -134,14 +134,14 @@ impl State {
 
     /// Whether a fee or a late credit depends on who was right, even once the pieces are there.
     pub(super) fn has_stakes(&self, found: &Disagreement) -> bool {
-        let dossier = self.record_of(found.lot);
+        let outcome = self.record_of(found.lot);
         let credits_delay = self.bookings().get(&found.lot).and_then(|lot| lot.terms.as_ref());
         let credits_delay = credits_delay.is_some_and(|terms| terms.late_credit_bp_per_day > 0);
-        let has_delayed = dossier.lot(found.lot).is_some_and(|record| {
+        let has_delayed = outcome.lot(found.lot).is_some_and(|record| {
             record.delays_at(self.now).iter().any(|delay| delay.disputed == found.subject)
                 || record.setbacks.iter().any(|setback| setback.disputed == found.subject)
         });
-        credits_delay && has_delayed || dossier.fees.iter().any(|fee| fee.subject == found.subject)
+        credits_delay && has_delayed || outcome.fees.iter().any(|fee| fee.subject == found.subject)
     }
 
     /// Ends a subject's disagreement, and gives the time and the fee that waited for it to the liable party.
@@ -153,11 +153,11 @@ impl State {
         liable: Option<Account>,
     ) {
         let (now, party) = (self.now, liable.clone().unwrap_or(Account::Fee));
-        let dossier = self.record_mut(t.booking);
-        if let Some(found) = dossier.disagreement_mut(subject) {
+        let outcome = self.record_mut(t.booking);
+        if let Some(found) = outcome.disagreement_mut(subject) {
             (found.settled_at, found.settled_pieces, found.liable) = (now, pieces, liable);
         }
-        for record in &mut dossier.lots {
+        for record in &mut outcome.lots {
             record.count_until(now);
             let delays = record.delays.iter_mut().map(|delay| (delay.disputed, &mut delay.party));
             let setbacks = record.setbacks.iter_mut().map(|setback| (setback.disputed, &mut setback.party));
@@ -166,7 +166,7 @@ impl State {
                 .filter(|(disputed, _)| *disputed == subject)
                 .for_each(|(_, it)| *it = party.clone());
         }
-        let fees: Vec<DeferredFee> = dossier.fees.extract_if(.., |fee| fee.subject == subject).collect();
+        let fees: Vec<DeferredFee> = outcome.fees.extract_if(.., |fee| fee.subject == subject).collect();
         // A plant that had some of the blanks could have started.
         let is_partial = self
             .record_of(t.booking)
@@ -275,17 +275,17 @@ impl State {
 
     /// Whether a subject has a count that an operator can decide or correct.
     pub(super) fn is_rulable(&self, t: &Traveller, subject: Subject, id: u32) -> bool {
-        let dossier = self.record_of(t.booking);
+        let outcome = self.record_of(t.booking);
         let is_decided = match subject {
             Subject::Transfer(x) => {
                 t.transfers[x].is_on_route
-                    && dossier.disagreement(id).is_some_and(|it| it.kind == DisagreementKind::Count)
+                    && outcome.disagreement(id).is_some_and(|it| it.kind == DisagreementKind::Count)
             }
             Subject::Rejection(r) => t.rejections[r].remedy.is_some(),
             _ => false,
         };
 
-        dossier.open_disagreement(id).is_some() || is_decided && self.ledger.bills().get(&t.booking).is_some()
+        outcome.open_disagreement(id).is_some() || is_decided && self.ledger.bills().get(&t.booking).is_some()
     }
 
     /// Ends a disagreement by an operator's count, or corrects an earlier outcome.
@@ -374,7 +374,7 @@ impl State {
     }
 
     /// Drops the disagreements whose subject is gone or undone.
-    pub(super) fn follow_disagreements(&mut self, t: &Traveller) {
+    pub(super) fn drop_moot_disagreements(&mut self, t: &Traveller) {
         for found in self.record_of(t.booking).disagreements.clone() {
             let is_moot = match t.subject(found.subject) {
                 None => true,
@@ -396,7 +396,7 @@ impl State {
 
     /// Whether a lot's new charges wait, because a disagreement decides how many pieces they are for.
     pub fn withholds_charges(&self, lot: BookingId) -> bool {
-        let mut all = self.dossier(lot).into_iter().flat_map(|dossier| &dossier.disagreements);
+        let mut all = self.outcome_record(lot).into_iter().flat_map(|outcome| &outcome.disagreements);
         // A remake earns what the other lots leave of the promise.
         let is_remake = || self.bookings().get(&lot).is_some_and(|lot| lot.is_remake);
         all.any(|found| self.is_withholding(found) && (found.lot == lot || is_remake()))

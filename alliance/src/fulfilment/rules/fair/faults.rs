@@ -1,4 +1,4 @@
-//! Faults of the frozen rules that a test can put back, to prove that the property test finds them.
+//! Faults of the basic rules that a test can put back, to prove that the property test finds them.
 
 /// A wrong outcome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

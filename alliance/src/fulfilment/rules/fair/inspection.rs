@@ -53,7 +53,7 @@ impl State {
     }
 
     /// Opens the inspection when parts come, and closes it when none are left to come.
-    pub(super) fn follow_inspection(&mut self, t: &mut Traveller, lot: &Booking) {
+    pub(super) fn reconcile_inspection(&mut self, t: &mut Traveller, lot: &Booking) {
         let (due, pieces, now) = (self.acceptance_due(t, lot), delivered(t, lot), self.now);
         let is_over = lot.status == Status::Completed && !self.is_in_delivery(t, lot);
         let tracked = t.lot_mut(lot.id);
@@ -164,7 +164,7 @@ impl State {
         }
         let bad_before = self.record_of(lot).lost(id);
         let wants_remake = self.record_of(lot).wanted_remedy(id) == Some(Remedy::Remake)
-            || self.has_lines(lot) && t.rejections[r].remedy == Some(Remedy::Remake);
+            || self.applies(BookingRule::OwedRemakes, lot) && t.rejections[r].remedy == Some(Remedy::Remake);
         self.crediting(t, |state, t| state.write_off_rejected(t, r, good))?;
         self.close_disagreement(t, id, good, Some(if good == pieces { buyer } else { member }));
         self.record_mut(lot).clear_mark(id, MarkKind::CreditAssumed);
@@ -203,8 +203,8 @@ impl State {
         layout: &Layout,
     ) -> Result<(), Refusal> {
         let Rejection { id, lot, pieces, .. } = t.rejections[r];
-        let dossier = self.record_of(lot);
-        let was_booked = dossier.wanted_remedy(id).is_some() && dossier.lost(id) > 0 && self.is_remade(lot);
+        let outcome = self.record_of(lot);
+        let was_booked = outcome.wanted_remedy(id).is_some() && outcome.lost(id) > 0 && self.is_remade(lot);
 
         self.settle_rejection(t, r, 0, "")?;
         t.rejections[r].remedy = Some(remedy);
@@ -252,10 +252,10 @@ impl State {
     fn rejection_of(&self, dispute: &Dispute, is_open: bool) -> Option<(BookingId, usize)> {
         let item = &dispute.entry.item;
         let id = item.booking.filter(|_| dispute.account.is_buyer() && item.kind == Kind::Machining)?;
-        let (t, dossier) = (self.traveller(id)?, self.dossier(id)?);
+        let (t, outcome) = (self.traveller(id)?, self.outcome_record(id)?);
         let stands_for = |rejection: &Rejection| {
             rejection.disputed_entry == dispute.entry.id
-                && dossier.disagreement(rejection.id).is_some_and(|found| found.is_open() == is_open)
+                && outcome.disagreement(rejection.id).is_some_and(|found| found.is_open() == is_open)
         };
         Some((id, t.rejections.iter().position(stands_for)?))
     }
@@ -298,7 +298,7 @@ impl State {
             let was_credited = state.record_of(lot).lost(id) > 0;
             state.record_mut(lot).clear_mark(id, MarkKind::Discounted);
             state.write_off_rejected(t, r, pieces)?;
-            if state.has_lines(lot) {
+            if state.applies(BookingRule::OwedRemakes, lot) {
                 state.record_mut(lot).clear_mark(id, MarkKind::RemakeAlone);
             }
             t.rejections[r].remedy = Some(Remedy::Dispute);
@@ -326,10 +326,10 @@ impl State {
 
     /// Keeps or brings back the returned pieces that are good after all.
     fn deliver_again(&mut self, t: &mut Traveller, r: usize, good: u32) {
-        let (id, dossier) = (t.rejections[r].id, self.record_of(t.booking));
-        let back = dossier.mark(id, MarkKind::Returned).and_then(|mark| t.subject(mark.other));
+        let (id, outcome) = (t.rejections[r].id, self.record_of(t.booking));
+        let back = outcome.mark(id, MarkKind::Returned).and_then(|mark| t.subject(mark.other));
         let Some(Subject::Transfer(x)) =
-            back.filter(|_| good > 0 && dossier.mark(id, MarkKind::Redelivered).is_none())
+            back.filter(|_| good > 0 && outcome.mark(id, MarkKind::Redelivered).is_none())
         else {
             return;
         };
@@ -353,13 +353,13 @@ impl State {
 
     /// The pieces of a rejection that count as good after all.
     pub fn overruled(&self, rejection: &Rejection) -> u32 {
-        let found = self.dossier(rejection.lot).and_then(|dossier| dossier.disagreement(rejection.id));
+        let found = self.outcome_record(rejection.lot).and_then(|outcome| outcome.disagreement(rejection.id));
         found.filter(|found| !found.is_open()).map_or(0, |found| found.settled_pieces)
     }
 
     /// The most pieces of a booking's next remake.
     pub(crate) fn remake_limit(&self, id: BookingId) -> Option<i64> {
-        let marks = self.dossier(id)?.marks.iter().filter(|mark| mark.kind == MarkKind::RemakeAlone);
+        let marks = self.outcome_record(id)?.marks.iter().filter(|mark| mark.kind == MarkKind::RemakeAlone);
         marks.map(|mark| i64::from(mark.other)).reduce(|sum, pieces| sum + pieces)
     }
 
@@ -369,7 +369,7 @@ impl State {
             rejection.remedy == Some(Remedy::Remake)
                 && t.job(rejection.job).is_some_and(|it| it.member == job.member)
         };
-        self.is_fair(job.lot)
+        self.applies(BookingRule::UrgentRemakes, job.lot)
             && self.bookings().get(&job.lot).is_some_and(|lot| lot.is_remake)
             && t.rejections.iter().any(has_chosen)
     }
@@ -401,13 +401,13 @@ impl State {
 
     /// Whether a booking's bill must stay open: parts are not accepted, or something about them is undecided.
     pub(crate) fn awaits_acceptance(&self, id: BookingId) -> bool {
-        let Some((t, dossier)) = self.traveller(id).zip(self.dossier(id)) else { return false };
+        let Some((t, outcome)) = self.traveller(id).zip(self.outcome_record(id)) else { return false };
         let is_unaccepted = |(lot, tracked): (&Arc<Booking>, &TrackedLot)| {
             lot.status == Status::Completed && (tracked.accepted_at == 0 || self.is_in_delivery(t, lot))
         };
         self.lots(&id).iter().zip(&t.lots).any(is_unaccepted)
             || t.rejections.iter().any(|rejection| rejection.remedy.is_none())
-            || dossier.disagreements.iter().any(Disagreement::is_open)
-            || dossier.claims.iter().any(PartyClaim::is_open)
+            || outcome.disagreements.iter().any(Disagreement::is_open)
+            || outcome.claims.iter().any(PartyClaim::is_open)
     }
 }

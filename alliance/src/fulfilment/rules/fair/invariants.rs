@@ -10,7 +10,7 @@ impl State {
         lot: &Booking,
         require: &mut impl FnMut(bool, &str),
     ) {
-        let (k, dossier) = (stage_of(lot), self.record_of(lot.id));
+        let (k, outcome) = (stage_of(lot), self.record_of(lot.id));
         let legs = || t.transfers.iter().filter(|leg| leg.is_in_stage(lot.id, k));
         for leg in t.transfers.iter().filter(|leg| leg.lot == lot.id) {
             require(leg.received_at == 0 || leg.sent_at != 0, "pieces arrived before they left");
@@ -33,7 +33,7 @@ impl State {
         );
         if lot.status == Status::Completed {
             let gone: u32 =
-                t.rejections.iter().filter(|it| it.lot == lot.id).map(|it| dossier.lost(it.id)).sum();
+                t.rejections.iter().filter(|it| it.lot == lot.id).map(|it| outcome.lost(it.id)).sum();
             let coming: u32 = legs()
                 .filter(|leg| leg.to.is_buyer())
                 .map(|leg| if leg.sent_at == 0 { leg.pieces } else { self.leaving(leg) })
@@ -41,7 +41,7 @@ impl State {
             require(coming >= good_pieces(lot) + gone, "some of its parts never reach the buyer");
         }
         require(
-            !lot.is_open() || dossier.lot(lot.id).is_some_and(|record| !record.turns.is_empty()),
+            !lot.is_open() || outcome.lot(lot.id).is_some_and(|record| !record.turns.is_empty()),
             "it waits for nobody",
         );
     }

@@ -27,7 +27,7 @@ fn merge(lines: impl IntoIterator<Item = Movement>) -> Vec<Movement> {
 impl State {
     /// What a lot's lines must add up to.
     fn totals(&self, t: &Traveller, lot: &Booking) -> Vec<Movement> {
-        let (dossier, mut totals) = (self.record_of(lot.id), Vec::new());
+        let (outcome, mut totals) = (self.record_of(lot.id), Vec::new());
         let mut add = |kind, stop: &Stop, pieces: i64, subject, operation| {
             let stop = stop.clone();
             totals.push(Movement {
@@ -49,7 +49,7 @@ impl State {
         } else if lot.steps[0].is_planned() && self.buyer_owns_blanks(lot.id) {
             add(MovementKind::Received, &self.first_stop(t, lot), self.first_blanks(t, lot), t.lots[0].id, 0);
         }
-        let is_final = |id| dossier.movements.iter().any(|line| line.is_final && line.subject == id);
+        let is_final = |id| outcome.movements.iter().any(|line| line.is_final && line.subject == id);
         for leg in t.transfers.iter().filter(|leg| leg.lot == lot.id && leg.sent_at != 0 && !is_final(leg.id))
         {
             let kind = if leg.cargo == Cargo::Return { MovementKind::Returned } else { MovementKind::Sent };
@@ -60,7 +60,7 @@ impl State {
         }
         for (step, k) in lot.steps.iter().zip(0..).filter(|(step, _)| step.is_finished()) {
             let Some(plant) = self.stop_of_step(step) else { continue };
-            let later = dossier
+            let later = outcome
                 .losses
                 .iter()
                 .filter(|loss| (loss.lot, loss.operation) == (lot.id, k) && !loss.is_unworked);
@@ -84,7 +84,7 @@ impl State {
         totals
     }
 
-    pub(super) fn follow_journal(&mut self, t: &Traveller, lot: &Booking) {
+    pub(super) fn update_journal(&mut self, t: &Traveller, lot: &Booking) {
         let (now, known) = (self.now, &self.record_of(lot.id).movements);
         // A transfer that was dropped to make room keeps its lines.
         let open = known
@@ -120,7 +120,7 @@ impl State {
 
     /// Ends the lines of a lot whose pieces are all lost: what a plant still holds is scrap, but for `spare` blanks.
     pub(super) fn close_journal(&mut self, t: &Traveller, was: &Booking, spare: &[Holding]) {
-        self.follow_journal(t, was);
+        self.update_journal(t, was);
         let (now, subject) =
             (self.now, t.lots.get(usize::from(was.id.lot())).map_or(0, |tracked| tracked.id));
         let movements = &mut self.record_mut(was.id).movements;

@@ -29,7 +29,7 @@ impl State {
         // The next operation's time was divided among pieces that it never had.
         let next = lot.steps.get(k as usize + 1);
         if more > 0
-            && self.has_lines(id)
+            && self.applies(BookingRule::LatePieces, id)
             && next.is_some_and(|next| next.is_finished() && next.pieces_scrapped > 0)
         {
             self.charge_again(id, k + 1, 0)?;
@@ -75,7 +75,8 @@ impl State {
         let reason = DisturbanceCause::PiecesLost.message().to_string();
         let what = Happening::Scrapped { booking: lot.id, operation: k, pieces_scrapped: pieces, reason };
         let plant = self.station(&machine)?.machine.plant.clone();
-        self.happen(&plant, &Event { seq: 0, at: self.now, machine: machine.clone(), what }, &[])?;
+        let event = Event { seq: 0, at: self.now, machine: machine.clone(), what };
+        self.apply_event(&plant, &event, CountSource::Unspecified)?;
         self.derive_state(&machine)?;
         if payer != stop.keeper {
             for (account, fen) in [(&stop.keeper, spent_fen), (&payer, -spent_fen)] {
@@ -102,14 +103,14 @@ impl State {
         Ok(())
     }
 
-    /// Why an operation has fewer good pieces than its lot, for its ledger lines; empty under the frozen rules.
+    /// Why an operation has fewer good pieces than its lot, for its ledger lines; empty under the basic rules.
     pub(crate) fn loss_note(&self, lot: &Booking, k: u32) -> String {
-        let Some(dossier) = self.dossier(lot.id) else { return String::new() };
+        let Some(outcome) = self.outcome_record(lot.id) else { return String::new() };
         let mut counts =
             [("报废", "scrapped"), ("短缺", "missing"), ("拒收", "rejected")].map(|words| (words, 0));
-        for loss in dossier.losses.iter().filter(|loss| (loss.lot, loss.operation) == (lot.id, k)) {
+        for loss in outcome.losses.iter().filter(|loss| (loss.lot, loss.operation) == (lot.id, k)) {
             let is_counted =
-                dossier.disagreement(loss.subject).is_some_and(|it| it.kind == DisagreementKind::Count);
+                outcome.disagreement(loss.subject).is_some_and(|it| it.kind == DisagreementKind::Count);
             counts[if is_counted || loss.is_unworked { 1 } else { 2 }].1 += loss.pieces;
         }
         let good = pieces_to(lot, k + 1);
@@ -124,7 +125,7 @@ impl State {
 
     /// The blanks that never reached an operation, although the booking counts them.
     pub(crate) fn unworked_pieces(&self, lot: BookingId, operation: u32) -> i64 {
-        let losses = self.dossier(lot).into_iter().flat_map(|dossier| &dossier.losses);
+        let losses = self.outcome_record(lot).into_iter().flat_map(|outcome| &outcome.losses);
         let unworked =
             losses.filter(|loss| (loss.lot, loss.operation) == (lot, operation) && loss.is_unworked);
         unworked.map(|loss| i64::from(loss.pieces)).sum()

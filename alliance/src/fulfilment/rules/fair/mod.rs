@@ -1,4 +1,4 @@
-//! The rules for fair outcomes. They apply to the bookings that have a [`Dossier`].
+//! The rules for fair outcomes. They apply to the bookings that have an [`OutcomeRecord`].
 //!
 //! | Principle | File |
 //! |---|---|
@@ -10,7 +10,7 @@
 //! | A remake is a debt | `inspection`, `remakes` |
 //! | People see the consequence first | `pay`, `views` |
 //!
-//! A step changes only the record. [`follow`] then derives whom each lot waits for, billing posts the charges, and `pay` posts the
+//! A step changes only the record. `passes` then derives whom each lot waits for, billing posts the charges, and `pay` posts the
 //! differences between what each member should have and what it has. So correcting a count corrects the money.
 
 mod arrivals;
@@ -19,12 +19,13 @@ mod claims;
 mod damages;
 mod disagreements;
 pub(crate) mod faults;
-mod follow;
 mod inspection;
 mod invariants;
 mod journal;
+mod legacy;
 mod losses;
 mod party_claims;
+mod passes;
 mod pay;
 mod progress;
 mod rejoining;
@@ -50,25 +51,36 @@ use crate::fulfilment::waypoint::Waypoint;
 use faults::{Fault, fault};
 
 impl State {
-    /// The dossier of a lot's booking.
+    /// The outcome record of a lot's booking.
     pub fn dossier(&self, lot: BookingId) -> Option<&Arc<Dossier>> {
-        self.dossiers.dossiers.get(&lot.whole())
+        self.outcome_record(lot)
+    }
+
+    /// The same under its standard name, which our code uses.
+    #[doc(hidden)]
+    pub fn outcome_record(&self, lot: BookingId) -> Option<&Arc<OutcomeRecord>> {
+        self.outcomes.records.get(&lot.whole())
     }
 
     /// Whether a lot's booking follows the rules for fair outcomes.
     pub fn is_fair(&self, lot: BookingId) -> bool {
-        self.dossier(lot).is_some()
+        matches!(self.regime(lot), Regime::Current | Regime::FairOnly)
     }
 
-    /// The dossier of a booking that follows them.
-    fn record_of(&self, lot: BookingId) -> &Dossier {
-        self.dossier(lot).expect("only bookings with a dossier get here")
+    /// The traveller of a booking that follows them. Questions from shared rules begin here.
+    fn fair_traveller(&self, lot: BookingId) -> Option<&Arc<Traveller>> {
+        self.traveller(lot).filter(|_| self.is_fair(lot))
     }
 
-    /// Unlike a traveller, a dossier is edited in place.
-    pub(super) fn record_mut(&mut self, lot: BookingId) -> &mut Dossier {
-        let dossier = self.dossiers.dossiers.get_mut(&lot.whole());
-        Arc::make_mut(dossier.expect("only bookings with a dossier get here"))
+    /// The outcome record of a booking that follows them.
+    fn record_of(&self, lot: BookingId) -> &OutcomeRecord {
+        self.outcome_record(lot).expect("only bookings with an outcome record get here")
+    }
+
+    /// Unlike a traveller, an outcome record is edited in place.
+    pub(super) fn record_mut(&mut self, lot: BookingId) -> &mut OutcomeRecord {
+        let outcome = self.outcomes.records.get_mut(&lot.whole());
+        Arc::make_mut(outcome.expect("only bookings with an outcome record get here"))
     }
 
     /// The time that lies `seconds` of a company's working time after `from`.
@@ -84,7 +96,7 @@ impl State {
 
     /// When the buyer must have taken a step for which it has `seconds` of working time.
     pub(super) fn buyer_deadline(&self, t: &Traveller, from: i64, seconds: u32) -> i64 {
-        match self.is_fair(t.booking) {
+        match self.applies(BookingRule::BuyerWorkingTime, t.booking) {
             true => self.deadline(&t.account(), None, from, seconds),
             false => self.working_after(None, from, seconds),
         }

@@ -30,23 +30,23 @@ pub(super) fn plant_in<'a>(t: &'a Traveller, subject: u32, account: &Account) ->
 impl State {
     /// Whether a lot's money can still change. A cancelled booking without charges has no bill.
     fn hears_claims(&self, lot: BookingId) -> bool {
-        self.has_lines(lot)
+        self.applies(BookingRule::Claims, lot)
             && (self.ledger.bills().get(&lot.whole()).is_some()
                 || self.bookings().get(&lot).is_some_and(|lot| lot.status == Status::Cancelled))
     }
 
     /// Whether a subject has nothing open, and this claim has not been granted before.
     pub(super) fn admits_claim(&self, subject: u32, kind: DisagreementKind, sides: &Sides) -> bool {
-        let dossier = self.record_of(sides.lot);
-        let mut earlier = dossier
+        let outcome = self.record_of(sides.lot);
+        let mut earlier = outcome
             .claims
             .iter()
             .filter(|claim| (claim.subject, claim.kind, &claim.claimant) == (subject, kind, &sides.claimant));
 
         self.hears_claims(sides.lot)
             && sides.claimant != sides.respondent
-            && dossier.open_disagreement(subject).is_none()
-            && dossier.open_claim(subject).is_none()
+            && outcome.open_disagreement(subject).is_none()
+            && outcome.open_claim(subject).is_none()
             && earlier.clone().count() < CLAIMS_MAX
             && earlier.all(|claim| claim.liable.is_none())
     }
@@ -103,11 +103,11 @@ impl State {
 
     /// The index of the claim that a step answers: the open one, or the last damages if a ruling states an amount.
     pub(super) fn answered_claim(&self, act: &FairAct) -> Option<usize> {
-        let dossier = self.record_of(act.booking);
+        let outcome = self.record_of(act.booking);
 
-        match (act.action, dossier.open_claim(act.subject)) {
+        match (act.action, outcome.open_claim(act.subject)) {
             (FairAction::Concede | FairAction::Rule, Some(open)) => {
-                dossier.claims.iter().position(|claim| claim == open)
+                outcome.claims.iter().position(|claim| claim == open)
             }
             (FairAction::Rule, None) if act.fen.is_some() => self.correctable_claim(act.booking, act.subject),
             _ => None,
@@ -171,9 +171,9 @@ impl State {
     }
 
     pub(super) fn claim_todos(&self, t: &Traveller, all: &mut Vec<Todo>) {
-        let dossier = self.record_of(t.booking);
+        let outcome = self.record_of(t.booking);
 
-        for claim in dossier.claims.iter().filter(|claim| dossier.open_claim(claim.subject) == Some(claim)) {
+        for claim in outcome.claims.iter().filter(|claim| outcome.open_claim(claim.subject) == Some(claim)) {
             let mut lines = Lines { all, lot: claim.lot, subject: claim.subject, operation: 0, plant: None };
             lines.add(&Account::Fee, TodoKind::ResolveDispute, claim.answer_by, !claim.is_escalated);
 

@@ -78,7 +78,7 @@ impl State {
     }
 
     /// Posts what has changed in a lot's one-off costs and payments.
-    pub(super) fn follow_payments(&mut self, t: &mut Traveller, lot: &Booking) {
+    pub(super) fn post_payments(&mut self, t: &mut Traveller, lot: &Booking) {
         if !self.withholds_charges(lot.id) {
             self.charge_one_offs(t, lot);
         }
@@ -266,7 +266,8 @@ impl State {
 
     /// The most that a member earns for an operation, on any of its machines.
     pub(crate) fn pay_limit_fen(&self, lot: BookingId, operation: u32, member: &MemberId) -> Option<i64> {
-        let mut limits = self.dossier(lot).filter(|_| !fault(Fault::DecliningPaysMore))?.pay_limits.iter();
+        let mut limits =
+            self.outcome_record(lot).filter(|_| !fault(Fault::DecliningPaysMore))?.pay_limits.iter();
         limits
             .find(|limit| (limit.lot, limit.operation, &limit.member) == (lot, operation, member))
             .map(|limit| limit.fen)
@@ -281,8 +282,8 @@ impl State {
 
     /// The fees that a cancellation would add, for time that the buyer's own exclusions have freed.
     pub(crate) fn fees_of_exclusions(&self, id: BookingId) -> Vec<crate::ledger::Slot> {
-        let Some((t, dossier)) = self.traveller(id).zip(self.dossier(id)) else { return Vec::new() };
-        let fees = dossier.fees.iter().filter(|fee| t.lots.iter().any(|lot| lot.id == fee.subject));
+        let Some((t, outcome)) = self.traveller(id).zip(self.outcome_record(id)) else { return Vec::new() };
+        let fees = outcome.fees.iter().filter(|fee| t.lots.iter().any(|lot| lot.id == fee.subject));
         fees.map(|fee| fee.slot.clone()).collect()
     }
 
@@ -292,9 +293,7 @@ impl State {
             t.route(lot.id)
                 .any(|leg| leg.ends_stage(lot.id, operation) && leg.sent_at != 0 && leg.arriving() > 0)
         };
-        lot.status == Status::Cancelled
-            && self.is_fair(lot.id)
-            && self.traveller(lot.id).is_some_and(has_left)
+        lot.status == Status::Cancelled && self.fair_traveller(lot.id).is_some_and(has_left)
     }
 
     /// Whether a lot's pieces have left for the outside step after an operation.
@@ -303,15 +302,15 @@ impl State {
             .is_some_and(|t| t.route(lot).any(|leg| leg.operation() > operation && leg.sent_at != 0))
     }
 
-    /// Whether the buyer pays no fee for freeing its time now; None under the frozen rules.
+    /// Whether the buyer pays no fee for freeing its time now; None under the basic rules.
     pub(crate) fn waives_fee(&self, id: BookingId) -> Option<bool> {
-        let t = self.traveller(id).filter(|_| self.is_fair(id))?;
+        let t = self.fair_traveller(id)?;
         let is_in_doubt = self.awaits_buyer(id) || self.lots(&id).iter().any(|lot| lot.is_in_doubt(self.now));
         let has_counter = t.jobs.iter().any(|job| job.counter.is_some() && job.stage < JobStage::Finished);
         Some(has_counter || is_in_doubt && !self.is_buyers_fault(t))
     }
 
-    /// Takes the frozen rules' payouts as paid. They were the same amounts under other causes.
+    /// Takes the basic rules' payouts as paid. They were the same amounts under other causes.
     pub(super) fn carry_payouts_over(&mut self, t: &Traveller, lot: &Booking, payouts: &[Payout]) {
         let mut due = Due::default();
         if !payouts.is_empty() {

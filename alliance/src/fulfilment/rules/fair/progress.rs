@@ -4,7 +4,7 @@ use super::*;
 
 impl State {
     /// Follows a report that has changed a lot from `was`.
-    pub(in crate::fulfilment) fn follow_report(
+    pub(in crate::fulfilment) fn track_fair_report(
         &mut self,
         t: &mut Traveller,
         was: &Booking,
@@ -51,9 +51,11 @@ impl State {
         k: u32,
         counted: u32,
     ) -> u32 {
+        let (Regime::Current | Regime::FairOnly) = self.regime(lot.id) else { return 0 };
+
         let unsent = t.route(lot.id).filter(|leg| k > 0 && leg.ends_stage(lot.id, k) && leg.sent_at == 0);
         let has_some = t.route(lot.id).any(|leg| leg.ends_stage(lot.id, k) && leg.sent_at != 0);
-        let unsent: u32 = unsent.filter(|_| has_some && self.is_fair(lot.id)).map(|leg| leg.pieces).sum();
+        let unsent: u32 = unsent.filter(|_| has_some).map(|leg| leg.pieces).sum();
         unsent.min(pieces_to(lot, k).saturating_sub(counted))
     }
 
@@ -189,8 +191,8 @@ impl State {
         let gone: Vec<u32> =
             t.rejections.extract_if(.., |rejection| rejection.lot == id).map(|it| it.id).collect();
         let last = last_started(was).unwrap_or(0);
-        let dossier = self.record_mut(id);
-        let record = dossier.lot_mut(id);
+        let outcome = self.record_mut(id);
+        let record = outcome.lot_mut(id);
         record.count_until(now);
         let recorded: i64 = record.delays.iter().filter(|it| it.operation > 0).map(|it| it.seconds).sum();
         let seconds = seconds - recorded;
@@ -201,11 +203,11 @@ impl State {
             disputed: 0,
             seconds,
         });
-        dossier.disagreements.retain(|it| {
+        outcome.disagreements.retain(|it| {
             !gone.contains(&it.subject) && (it.lot != id || it.kind != DisagreementKind::Unsent)
         });
         // As in the ledger, what was paid for the earlier work stands. Only the last operation's own pay is taken back.
-        dossier.payments.retain(|paid| {
+        outcome.payments.retain(|paid| {
             let is_own_pay = matches!(paid.cause, PaymentCause::OwnRates | PaymentCause::ExtraCost);
             paid.lot != id || paid.cause == PaymentCause::Delay || paid.operation == last && is_own_pay
         });

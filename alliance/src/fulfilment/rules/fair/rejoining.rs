@@ -10,15 +10,15 @@ impl State {
     /// has started.
     #[doc(hidden)]
     pub fn pieces_late(&self, t: &Traveller, job: &Job) -> u32 {
-        let is_finished = job.stage == JobStage::Finished && self.has_lines(job.lot);
+        let is_finished = job.stage == JobStage::Finished && self.applies(BookingRule::LatePieces, job.lot);
         let Some(lot) = self.bookings().get(&job.lot).filter(|_| is_finished) else { return 0 };
         let k = job.first();
         let Progress::Finished { finished_at, .. } = lot.steps[k as usize].progress else { return 0 };
 
-        let dossier = self.record_of(lot.id);
+        let outcome = self.record_of(lot.id);
         let arrivals = || t.route(lot.id).filter(|leg| k > 0 && leg.ends_stage(lot.id, k));
         let late =
-            arrivals().filter(|leg| leg.received_at > finished_at && dossier.disagreement(leg.id).is_some());
+            arrivals().filter(|leg| leg.received_at > finished_at && outcome.disagreement(leg.id).is_some());
         let late: u32 = late.map(|leg| leg.pieces_received).sum();
         let can_catch_up = late > 0
             && lot.status != Status::Cancelled
@@ -30,7 +30,7 @@ impl State {
         }
 
         let held = self.held_at(t, lot, k, &plant_stop(&job.plant, &job.member)).min(pieces_to(lot, k));
-        let losses = dossier.losses.iter().filter(|loss| (loss.lot, loss.operation) == (lot.id, k));
+        let losses = outcome.losses.iter().filter(|loss| (loss.lot, loss.operation) == (lot.id, k));
         let made = pieces_to(lot, k + 1) + losses.map(|loss| loss.pieces).sum::<u32>();
         held.saturating_sub(made).min(late)
     }
@@ -105,7 +105,7 @@ impl State {
             && pieces > leg.pieces_received
             && t.job_after(leg).is_some_and(|job| job.stage == JobStage::Finished);
 
-        if is_late && self.has_lines(leg.lot) && self.has_begun_remake(leg.lot) {
+        if is_late && self.applies(BookingRule::LatePieces, leg.lot) && self.has_begun_remake(leg.lot) {
             return Err(remakes::remake_begun());
         }
         Ok(())

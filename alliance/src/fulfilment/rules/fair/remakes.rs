@@ -8,7 +8,7 @@ impl State {
     /// Whether the buyer can say with a rejection which remedy it wants.
     #[doc(hidden)]
     pub fn allows_wanted_remedy(&self, lot: BookingId) -> bool {
-        self.has_lines(lot)
+        self.applies(BookingRule::OwedRemakes, lot)
     }
 
     /// Rejects parts, and binds the plant to one remedy.
@@ -43,7 +43,7 @@ impl State {
     /// Whether a rejection's remake has yet to be booked.
     #[doc(hidden)]
     pub fn is_remake_owed(&self, rejection: &Rejection) -> bool {
-        self.has_lines(rejection.lot)
+        self.applies(BookingRule::OwedRemakes, rejection.lot)
             && rejection.remedy == Some(Remedy::Remake)
             && self.record_of(rejection.lot).mark(rejection.id, MarkKind::RemakeAlone).is_some()
     }
@@ -60,9 +60,9 @@ impl State {
     /// Makes a rejection's debt follow its bad pieces, of which there were `bad_before`.
     pub(super) fn owe_remake(&mut self, t: &mut Traveller, r: usize, bad_before: u32) -> Result<(), Refusal> {
         let Rejection { id, lot, .. } = t.rejections[r];
-        let dossier = self.record_of(lot);
-        let bad = dossier.lost(id);
-        let owed_before = dossier.mark(id, MarkKind::RemakeAlone).map_or(0, |mark| mark.other);
+        let outcome = self.record_of(lot);
+        let bad = outcome.lost(id);
+        let owed_before = outcome.mark(id, MarkKind::RemakeAlone).map_or(0, |mark| mark.other);
         // A lower count has cancelled any remake that was booked.
         let owed = if bad < bad_before { bad } else { owed_before + bad - bad_before };
 
@@ -129,7 +129,7 @@ impl State {
 
     /// Cancels a lot's remakes, because pieces that they replace have turned up or are good. Refused once work has begun.
     pub(super) fn recall_remakes(&mut self, t: &mut Traveller, id: BookingId) -> Result<(), Refusal> {
-        if !self.has_lines(id) {
+        if !self.applies(BookingRule::OwedRemakes, id) {
             let message = msg!(
                 "count-already-remade",
                 "a remake replaces these pieces, so the count stands; dispute a charge instead"

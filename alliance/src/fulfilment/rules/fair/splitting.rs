@@ -56,13 +56,14 @@ impl State {
             }
         }
         self.split_account(t, was.id, id, k, moved.min(held.saturating_sub(pieces)));
-        let dossier = self.record_mut(id);
-        *dossier.lot_mut(id) = dossier.lot_mut(was.id).clone();
+        let outcome = self.record_mut(id);
+        *outcome.lot_mut(id) = outcome.lot_mut(was.id).clone();
 
         let machine = cause.machine.clone();
         let what = finished_by_hand(was.id, k, pieces);
         let plant = self.station(&machine)?.machine.plant.clone();
-        self.happen(&plant, &Event { seq: 0, at: self.now, machine: machine.clone(), what }, &[])?;
+        let event = Event { seq: 0, at: self.now, machine: machine.clone(), what };
+        self.apply_event(&plant, &event, CountSource::Unspecified)?;
         self.derive_state(&machine)?;
         t.log(
             self.now,

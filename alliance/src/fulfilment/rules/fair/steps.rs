@@ -35,7 +35,9 @@ impl FairAct {
 impl State {
     /// What a party can do with a subject now, besides its [`State::actions`].
     pub fn fair_actions(&self, t: &Traveller, party: &Party, id: u32) -> Vec<FairAction> {
-        let Some(subject) = t.subject(id).filter(|_| self.is_fair(t.booking) && party.sees(t, id)) else {
+        let (Regime::Current | Regime::FairOnly) = self.regime(t.booking) else { return Vec::new() };
+
+        let Some(subject) = t.subject(id).filter(|_| party.sees(t, id)) else {
             return Vec::new();
         };
         let is_open = |action: &FairAction| {
@@ -53,17 +55,17 @@ impl State {
     ) -> Result<(), Denial> {
         use FairAction::*;
         require(matches!(party.role, Role::Buyer | Role::Member | Role::Operator), Denial::OtherParty)?;
-        let dossier = self.dossier(t.booking).ok_or(Denial::Frozen)?;
+        let outcome = self.outcome_record(t.booking).ok_or(Denial::Frozen)?;
         let lot = |id| self.bookings().get(&id).ok_or(Denial::Unknown);
         let is_open = match (subject, action) {
             (Subject::Transfer(_), CorrectCount | Concede | Rule) if fault(Fault::CountIsFinal) => false,
             (Subject::Lot(_) | Subject::HeldReport(_), Concede | Rule) => return Err(Denial::OtherSubject),
-            (_, Concede) if dossier.open_claim(id).is_some() => {
+            (_, Concede) if outcome.open_claim(id).is_some() => {
                 let is_side =
                     |claim: &PartyClaim| [&claim.claimant, &claim.respondent].contains(&&party.account);
-                return require(dossier.open_claim(id).is_some_and(is_side), Denial::OtherParty);
+                return require(outcome.open_claim(id).is_some_and(is_side), Denial::OtherParty);
             }
-            (_, Concede) => match (dossier.open_disagreement(id), subject) {
+            (_, Concede) => match (outcome.open_disagreement(id), subject) {
                 (Some(found), _) => {
                     require(
                         [&found.supplier, &found.objector].contains(&&party.account),
@@ -80,7 +82,7 @@ impl State {
             (_, Rule) => {
                 require(party.role == Role::Operator, Denial::OtherParty)?;
                 self.is_rulable(t, subject, id)
-                    || dossier.open_claim(id).is_some()
+                    || outcome.open_claim(id).is_some()
                     || self.correctable_claim(t.booking, id).is_some()
             }
             (_, ClaimDamages) => self.damages_sides(t, &party.account, id).is_some(),
@@ -109,7 +111,7 @@ impl State {
             }
             (Subject::Rejection(r), RequestReturn) => {
                 let rejection = &t.rejections[r];
-                dossier.mark(id, MarkKind::Returned).is_none() && self.overruled(rejection) < rejection.pieces
+                outcome.mark(id, MarkKind::Returned).is_none() && self.overruled(rejection) < rejection.pieces
             }
             _ => return Err(Denial::OtherSubject),
         };
@@ -196,7 +198,7 @@ impl State {
         action: Action,
         subject: Subject,
     ) -> Option<Result<(), Denial>> {
-        let dossier = self.dossier(t.booking)?;
+        let outcome = self.outcome_record(t.booking)?;
         let lot = |id| self.bookings().get(&id);
         let (account, is_open) = match (subject, action) {
             (Subject::Transfer(x), Action::Send) if self.is_unconfirmed(&t.transfers[x]) => {
@@ -217,7 +219,7 @@ impl State {
             // The buyer has asked for the other remedy.
             (Subject::Rejection(r), _)
                 if matches!(
-                    (action, dossier.wanted_remedy(t.rejections[r].id)),
+                    (action, outcome.wanted_remedy(t.rejections[r].id)),
                     (Action::Remake, Some(Remedy::Credit)) | (Action::Credit, Some(Remedy::Remake))
                 ) =>
             {
@@ -229,11 +231,12 @@ impl State {
                 let id = t.rejections[r].id;
                 let is_open = match action {
                     Action::Object => {
-                        dossier.mark(id, MarkKind::CreditAssumed).is_some()
-                            && !(self.has_lines(t.booking) && self.has_begun_remake(t.rejections[r].lot))
+                        outcome.mark(id, MarkKind::CreditAssumed).is_some()
+                            && !(self.applies(BookingRule::OwedRemakes, t.booking)
+                                && self.has_begun_remake(t.rejections[r].lot))
                             && self.ledger.bills().get(&t.booking).is_some()
                     }
-                    _ => dossier.open_disagreement(id).is_some(),
+                    _ => outcome.open_disagreement(id).is_some(),
                 };
                 (t.job(t.rejections[r].job)?.account(), is_open)
             }
@@ -241,8 +244,8 @@ impl State {
                 let (job, lot) = (&t.jobs[j], lot(t.jobs[j].lot)?);
                 let is_open = match action {
                     Action::Object => {
-                        dossier.mark(job.id, MarkKind::FirstArticleRejected).is_some()
-                            && dossier.open_disagreement(job.id).is_none()
+                        outcome.mark(job.id, MarkKind::FirstArticleRejected).is_some()
+                            && outcome.open_disagreement(job.id).is_none()
                     }
                     Action::ReportMaterialMissing => {
                         !lot.order.supplies_of(&job.operations).material
@@ -278,16 +281,15 @@ impl State {
         sent.or_else(unsent)
     }
 
-    /// Applies a released action that the fair rules handle themselves; None for any other.
+    /// Applies a permitted, released action.
     pub(in crate::fulfilment) fn take_fair_step(
         &mut self,
         t: &mut Traveller,
         subject: Subject,
         act: &Act,
         layout: &Layout,
-    ) -> Option<Result<(), Refusal>> {
-        self.dossier(t.booking)?;
-        Some(match (subject, act.action) {
+    ) -> Result<(), Refusal> {
+        match (subject, act.action) {
             (Subject::Transfer(x), Action::Send) => self.send_pieces(t, x, act),
             (Subject::Transfer(x), _) => {
                 let pieces = if act.pieces == 0 { t.transfers[x].pieces } else { act.pieces };
@@ -307,25 +309,25 @@ impl State {
             }
             (Subject::Job(_), Action::SubmitFirstArticle) => {
                 self.record_mut(t.booking).clear_mark(act.subject, MarkKind::FirstArticleRejected);
-                return None;
+                self.take_step(t, subject, act)
             }
             (Subject::Job(_), Action::RejectFirstArticle) => {
                 self.record_mut(t.booking).set_mark(act.subject, MarkKind::FirstArticleRejected, 0);
-                return None;
+                self.take_step(t, subject, act)
             }
             (Subject::Lot(id), Action::AcceptParts) => self.accept_pieces(t, id, false),
             (Subject::Lot(id), Action::RejectParts) => self.reject_pieces(t, id, act),
             (Subject::Rejection(r), Action::Remake) => self.make_amends(t, r, Remedy::Remake, layout),
             (Subject::Rejection(r), Action::Credit) => self.make_amends(t, r, Remedy::Credit, layout),
             (Subject::Rejection(r), _) => self.object_to_rejection(t, r, act),
-            _ => return None,
-        })
+            _ => self.take_step(t, subject, act),
+        }
     }
 
     /// The step that a released action stands for when its subject is further on: declining a running job stops it.
     /// Clients are offered the newer name.
-    pub(in crate::fulfilment) fn as_fair_act(&self, act: &Act) -> Option<FairAct> {
-        let t = self.traveller(act.booking).filter(|_| self.is_fair(act.booking))?;
+    pub(crate) fn as_fair_act(&self, act: &Act) -> Option<FairAct> {
+        let t = self.fair_traveller(act.booking)?;
         let action = match (t.subject(act.subject)?, act.action) {
             (Subject::Job(j), Action::DeclineJob) if t.jobs[j].stage == JobStage::Running => {
                 FairAction::StopJob
@@ -407,8 +409,8 @@ impl State {
 
     /// Adds the lines that only the fair rules have, and holds back those that would waste work.
     pub(in crate::fulfilment) fn fair_todos(&self, t: &Traveller, all: &mut Vec<Todo>) {
-        let Some(dossier) = self.dossier(t.booking) else { return };
-        for found in dossier.disagreements.iter().filter(|found| found.is_open()) {
+        let Some(outcome) = self.outcome_record(t.booking) else { return };
+        for found in outcome.disagreements.iter().filter(|found| found.is_open()) {
             all.retain(|todo| (todo.kind, todo.subject) != (TodoKind::ResolveDispute, found.subject));
             let is_unsent = found.kind == DisagreementKind::Unsent && !found.is_escalated;
             let asked = if found.kind == DisagreementKind::Count { &found.supplier } else { &found.objector };

@@ -16,7 +16,7 @@ pub(super) struct Holding {
 }
 
 /// A transfer that is needed.
-struct Need {
+struct RequiredTransfer {
     waypoint: Waypoint,
     from: Stop,
     to: Stop,
@@ -141,7 +141,7 @@ impl State {
     }
 
     /// The transfers that bring a lot's pieces through the stages from `first` on, or back to the buyer.
-    fn needs(&self, t: &Traveller, lot: &Booking, first: u32) -> Vec<Need> {
+    fn needs(&self, t: &Traveller, lot: &Booking, first: u32) -> Vec<RequiredTransfer> {
         let (last, mut needs) = (lot.steps.len() as u32, Vec::new());
         // Unworked blanks that a plant supplies are its own, unless a cancellation has paid for them.
         let is_supplied = self.chosen_supplies(lot).material;
@@ -186,7 +186,7 @@ impl State {
     pub(super) fn plan_transfers(&self, t: &mut Traveller, lot: &Booking, first: u32) {
         let is_derived = |leg: &mut Transfer| leg.lot == lot.id && leg.sent_at == 0 && !leg.is_off_account();
         let mut planned: Vec<Transfer> = t.transfers.extract_if(.., is_derived).collect();
-        for Need { waypoint, from, to, pieces, is_return } in self.needs(t, lot, first) {
+        for RequiredTransfer { waypoint, from, to, pieces, is_return } in self.needs(t, lot, first) {
             let key = (waypoint, &from, &to, !is_return);
             let known =
                 planned.iter().position(|leg| (leg.waypoint(), &leg.from, &leg.to, leg.is_on_route) == key);
@@ -260,9 +260,9 @@ impl State {
         }
         t.lot_mut(lot).is_restarted = true;
         let scrapped = self.bookings().get(&lot).map_or(0, |lot| lot.steps[0].pieces_scrapped);
-        let dossier = self.record_mut(lot);
-        dossier.losses.retain(|loss| loss.lot != lot);
-        let record = dossier.lot_mut(lot);
+        let outcome = self.record_mut(lot);
+        outcome.losses.retain(|loss| loss.lot != lot);
+        let record = outcome.lot_mut(lot);
         (record.inspected, record.scrapped_before) = (0, scrapped);
     }
 
@@ -279,7 +279,7 @@ impl State {
     }
 
     /// Follows an amendment that has replaced a lot. Stock of the same kind stays on the account, and other stock goes back.
-    pub(in crate::fulfilment) fn follow_amended_stock(&mut self, t: &mut Traveller, old: &Booking) {
+    pub(in crate::fulfilment) fn reconcile_amended_stock(&mut self, t: &mut Traveller, old: &Booking) {
         let (new, first) = (self.bookings().get(&old.id), self.bookings().get(&t.booking));
         let home = new.map_or(t.booking, |new| new.id);
         // Withdrawn reports can leave transfers to operations that the new route lacks.
@@ -297,29 +297,28 @@ impl State {
             let held = if old.order.supplies().material { Vec::new() } else { self.stock(t, old, 0) };
             self.close_account(t, old.id, held);
         }
-        let keeps_causes = self
-            .bookings()
-            .get(&old.id)
-            .is_some_and(|new| self.agreement(new.id).is_some() && !new.disturbances.is_empty());
-        let dossier = self.record_mut(old.id);
+        let keeps_causes = self.bookings().get(&old.id).is_some_and(|new| {
+            self.applies(BookingRule::KeepsLiability, new.id) && !new.disturbances.is_empty()
+        });
+        let outcome = self.record_mut(old.id);
         if !keeps_causes {
-            dossier.lot_mut(old.id).setbacks.clear();
+            outcome.lot_mut(old.id).setbacks.clear();
         }
-        dossier.pay_limits.retain(|limit| limit.lot != old.id);
+        outcome.pay_limits.retain(|limit| limit.lot != old.id);
         if home != old.id {
             t.transfers.retain(|leg| leg.lot != old.id || leg.sent_at != 0 || leg.is_off_account());
             let lots = t.transfers.iter_mut().map(|leg| &mut leg.lot);
-            let lots = lots.chain(dossier.disagreements.iter_mut().map(|found| &mut found.lot));
-            let lots = lots.chain(dossier.claims.iter_mut().map(|claim| &mut claim.lot));
-            let lots = lots.chain(dossier.movements.iter_mut().map(|line| &mut line.lot));
+            let lots = lots.chain(outcome.disagreements.iter_mut().map(|found| &mut found.lot));
+            let lots = lots.chain(outcome.claims.iter_mut().map(|claim| &mut claim.lot));
+            let lots = lots.chain(outcome.movements.iter_mut().map(|line| &mut line.lot));
             lots.filter(|lot| **lot == old.id).for_each(|lot| *lot = home);
         }
     }
 }
 
-fn returning(t: &Traveller, k: u32, held: Holding) -> Need {
+fn returning(t: &Traveller, k: u32, held: Holding) -> RequiredTransfer {
     let waypoint = Waypoint::in_stage(k, held.is_treated);
-    Need { waypoint, from: held.stop, to: buyer_stop(t), pieces: held.pieces, is_return: true }
+    RequiredTransfer { waypoint, from: held.stop, to: buyer_stop(t), pieces: held.pieces, is_return: true }
 }
 
 /// Adds the transfers that bring `wanted` pieces of a stage's stock to `to`, the furthest advanced first. Other blanks go back.
@@ -329,7 +328,7 @@ fn stage_needs(
     k: u32,
     (mut stock, mut wanted): (Vec<Holding>, i64),
     to: Option<&Stop>,
-    needs: &mut Vec<Need>,
+    needs: &mut Vec<RequiredTransfer>,
 ) {
     let is_there = |held: &Holding| held.is_treated && Some(&held.stop) == to;
     stock.sort_by_key(|held| {
@@ -345,7 +344,7 @@ fn stage_needs(
                 let outside =
                     Stop { plant: None, outside_step: outside_step(lot, k).to_owned(), ..from.clone() };
                 let from = std::mem::replace(&mut from, outside.clone());
-                needs.push(Need {
+                needs.push(RequiredTransfer {
                     waypoint: Waypoint::StepBefore(k),
                     from,
                     to: outside,
@@ -360,7 +359,7 @@ fn stage_needs(
         }
     }
     for (Holding { stop, pieces, .. }, to) in onward.into_iter().zip(to.into_iter().cycle()) {
-        needs.push(Need {
+        needs.push(RequiredTransfer {
             waypoint: Waypoint::Operation(k),
             from: stop,
             to: to.clone(),

@@ -27,11 +27,11 @@ fn running(lot: &Booking, job: &Job) -> Option<(u32, i64, u32)> {
 impl State {
     /// Marks a counter that shows, early in a running lot, that the order's times are wrong.
     pub(in crate::fulfilment) fn note_counter(&mut self, t: &Traveller, j: usize) -> Option<()> {
+        let (Regime::Current | Regime::FairOnly) = self.regime(t.booking) else { return None };
+
         let job = &t.jobs[j];
-        let lot = self
-            .bookings()
-            .get(&job.lot)
-            .filter(|lot| self.is_fair(lot.id) && !self.ask_has_plant_times(&lot.order, &job.plant))?;
+        let lot =
+            self.bookings().get(&job.lot).filter(|lot| !self.ask_has_plant_times(&lot.order, &job.plant))?;
         let (k, started_at, pieces) = running(lot, job)?;
         let times = job.counter.as_ref()?.times.iter().find(|times| times.operation == k)?;
         let station = self.stations().get(&lot.steps[k as usize].place.as_ref()?.machine)?;
@@ -54,19 +54,21 @@ impl State {
 
     /// Keeps the claim of a buyer that approves a counter after others have made its lot late.
     pub(in crate::fulfilment) fn note_approval(&mut self, t: &Traveller, j: usize) {
+        let (Regime::Current | Regime::FairOnly) = self.regime(t.booking) else { return };
+
         let Job { id, lot, .. } = t.jobs[j];
-        if self.is_fair(lot) {
-            self.keep_late_claim(lot);
-            let dossier = self.record_mut(lot);
-            dossier.clear_mark(id, MarkKind::EarlyCounter);
-            // The running operation gets a new allowance.
-            dossier.lot_mut(lot).running_since = 0;
-        }
+        self.keep_late_claim(lot);
+        let outcome = self.record_mut(lot);
+        outcome.clear_mark(id, MarkKind::EarlyCounter);
+        // The running operation gets a new allowance.
+        outcome.lot_mut(lot).running_since = 0;
     }
 
     /// Keeps the credit that others' delays have earned the buyer, before a lot gets a new promise.
     pub(in crate::fulfilment) fn keep_late_claim(&mut self, id: BookingId) {
-        let Some(lot) = self.bookings().get(&id).filter(|lot| self.is_fair(id) && !lot.is_remake) else {
+        let (Regime::Current | Regime::FairOnly) = self.regime(id) else { return };
+
+        let Some(lot) = self.bookings().get(&id).filter(|lot| !lot.is_remake) else {
             return;
         };
         let expected =
@@ -101,7 +103,7 @@ impl State {
         let is_in_order = lot.steps[..stage_of(lot) as usize].iter().all(Step::is_finished);
         // Otherwise only the job that has the pieces can be stopped, unless its finish is waiting to be confirmed.
         let has_pieces = || {
-            self.has_lines(lot.id)
+            self.applies(BookingRule::StopsAnyRunningJob, lot.id)
                 && running(lot, job).is_some()
                 && self.traveller(lot.id).is_some_and(|t| t.held.iter().all(|held| held.job != job.id))
         };
@@ -182,7 +184,7 @@ impl State {
 
     /// Whether the buyer may cancel although work runs or is due: it may stop a job, or no plant has had its material.
     pub(crate) fn may_end_work(&self, id: BookingId) -> bool {
-        let Some(t) = self.traveller(id).filter(|_| self.is_fair(id)) else { return false };
+        let Some(t) = self.fair_traveller(id) else { return false };
         let may_stop =
             |job: &Job| self.bookings().get(&job.lot).is_some_and(|lot| self.gives_cause(lot, job));
         let is_unsent = |lot: &Arc<Booking>| {
@@ -194,6 +196,8 @@ impl State {
 
     /// Stops the jobs that give a buyer cause to cancel, so that it pays for their finished pieces and no one-off cost.
     pub(crate) fn stop_before_cancelling(&mut self, id: BookingId) -> Result<(), Refusal> {
+        let (Regime::Current | Regime::FairOnly) = self.regime(id) else { return Ok(()) };
+
         let stop = |state: &mut State, t: &mut Traveller| {
             for j in 0..t.jobs.len() {
                 let job = t.jobs[j].clone();
@@ -216,18 +220,22 @@ impl State {
             state.record_mut(id).fees.retain(|fee| t.lots.iter().all(|lot| lot.id != fee.subject));
             Ok(())
         };
-        if self.is_fair(id) { self.edit_traveller(id, stop).unwrap_or(Ok(())) } else { Ok(()) }
+        self.edit_traveller(id, stop).unwrap_or(Ok(()))
     }
 
     /// Whether a job's member has put the promise at risk, by taking back its time or by a breakdown.
     fn has_let_down(&self, lot: &Booking, job: &Job) -> bool {
-        self.has_lines(lot.id) && lot.at_risk() && self.has_given_up(lot, &job.member)
+        self.applies(BookingRule::WaivesOneOffs, lot.id)
+            && lot.at_risk()
+            && self.has_given_up(lot, &job.member)
     }
 
     /// Finishes the unreported operations before a running job, whose start shows that they were done.
     fn finish_earlier(&mut self, t: &mut Traveller, j: usize) -> Result<(), Refusal> {
         let lot = self.booking(&t.jobs[j].lot)?.clone();
-        let Some((k, started_at, _)) = running(&lot, &t.jobs[j]).filter(|_| self.has_lines(lot.id)) else {
+        let Some((k, started_at, _)) =
+            running(&lot, &t.jobs[j]).filter(|_| self.applies(BookingRule::StopsAnyRunningJob, lot.id))
+        else {
             return Ok(());
         };
 
@@ -246,13 +254,14 @@ impl State {
             t.log(self.now, subject, summary);
 
             let plant = self.station(&machine)?.machine.plant.clone();
-            self.happen(&plant, &Event { seq: 0, at, machine: machine.clone(), what }, &[])?;
+            let event = Event { seq: 0, at, machine: machine.clone(), what };
+            self.apply_event(&plant, &event, CountSource::Unspecified)?;
             // No plant has confirmed so short a time.
             if step.started_at().is_some_and(|start| at - start < TICK_S) {
                 self.meter_end(lot.id, operation, Source::Planned, 0);
             }
             self.derive_state(&machine)?;
-            self.follow_jobs(t, self.booking(&lot.id)?);
+            self.reconcile_jobs(t, self.booking(&lot.id)?);
             self.settle_now(t.booking);
         }
         Ok(())
@@ -326,16 +335,16 @@ impl State {
             }
             t.lot_mut(id).liable = (cause == EndCause::TakenBack).then(|| job.account());
         }
-        let dossier = self.record_mut(lot.id);
-        dossier.marks.retain(|mark| mark.subject != job.id);
-        [lot.id, rest].into_iter().for_each(|id| dossier.lot_mut(id).stop_by = 0);
+        let outcome = self.record_mut(lot.id);
+        outcome.marks.retain(|mark| mark.subject != job.id);
+        [lot.id, rest].into_iter().for_each(|id| outcome.lot_mut(id).stop_by = 0);
         Ok(())
     }
 
     /// Refuses finished pieces that the plant says it never got. Without price lines, any disputed count blocks them.
     fn check_undisputed(&self, t: &Traveller, lot: &Booking, k: u32, pieces: u32) -> Result<(), Refusal> {
         let disputed = self.disputed_legs(t, lot.id);
-        if self.has_lines(lot.id) {
+        if self.applies(BookingRule::StopsAnyRunningJob, lot.id) {
             let missing: u32 =
                 disputed.iter().filter(|leg| leg.operation() == k).map(Transfer::missing).sum();
             return check_count("count", pieces, 0, pieces_to(lot, k).saturating_sub(missing));

@@ -9,7 +9,7 @@ impl State {
     /// The most sub-lots that a repair may make of a lot. A plant's own times or one-off cost were agreed for the whole lot.
     #[doc(hidden)]
     pub fn sub_lots_max(&self, lot: &Booking) -> i64 {
-        let Some(traveller) = self.traveller(lot.id).filter(|_| self.is_fair(lot.id)) else { return 1 };
+        let Some(traveller) = self.fair_traveller(lot.id) else { return 1 };
         let has_own_terms = |job: &Job| {
             job.lot == lot.id && job.is_current() && (job.one_off_fen > 0 || job.counter.is_some())
         };
@@ -17,7 +17,7 @@ impl State {
             && lot.completes_at().is_none()
             && !self.may_have_begun(lot);
 
-        let is_divisible = self.agreement(lot.id).is_some() && is_waiting && !lot.is_remake;
+        let is_divisible = self.applies(BookingRule::SplitsInRepair, lot.id) && is_waiting && !lot.is_remake;
         if !is_divisible || traveller.jobs.iter().any(has_own_terms) {
             return 1;
         }
@@ -80,14 +80,14 @@ impl State {
         split_debts(t, &was, new, moved);
         split_transfers(t, id, new, |_| spare as u32);
 
-        let dossier = self.record_mut(new);
-        *dossier.lot_mut(new) = dossier.lot_mut(id).clone();
+        let outcome = self.record_mut(new);
+        *outcome.lot_mut(new) = outcome.lot_mut(id).clone();
         let mut limits = Vec::new();
-        for limit in dossier.pay_limits.iter_mut().filter(|limit| limit.lot == id) {
+        for limit in outcome.pay_limits.iter_mut().filter(|limit| limit.lot == id) {
             limits.push(PayLimit { lot: new, fen: part(limit.fen), ..limit.clone() });
             limit.fen -= part(limit.fen);
         }
-        dossier.pay_limits.extend(limits);
+        outcome.pay_limits.extend(limits);
 
         let summary =
             msg!("event-lot-divided", "To save time, {moved} pieces are made as {id}", moved, id = new);

@@ -3,7 +3,7 @@
 use super::*;
 use crate::orders::arrange::Layout;
 
-/// A timeout that the frozen rules lack, or handle otherwise.
+/// A timeout that the basic rules lack, or handle otherwise.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::fulfilment) enum FairTimeout {
     Receipt(usize),
@@ -21,7 +21,7 @@ impl State {
         t: &Traveller,
         lots: &[Arc<Booking>],
     ) -> Vec<(i64, FairTimeout)> {
-        let (rules, dossier, mut all) = (self.fulfilment_rules(), self.record_of(t.booking), Vec::new());
+        let (rules, outcome, mut all) = (self.fulfilment_rules(), self.record_of(t.booking), Vec::new());
         let must_deliver = lots
             .iter()
             .flat_map(|lot| &lot.order.options)
@@ -45,7 +45,7 @@ impl State {
         {
             all.push((rejection.answer_by, FairTimeout::Rejection(r)));
         }
-        for found in dossier.disagreements.iter().filter(|found| found.is_open() && !found.is_escalated) {
+        for found in outcome.disagreements.iter().filter(|found| found.is_open() && !found.is_escalated) {
             // Most buyers that forget to report their material confirm it by signing for the parts.
             let awaits_parts = lots.iter().any(|lot| {
                 lot.id == found.lot
@@ -56,7 +56,7 @@ impl State {
             }
         }
         for (index, claim) in
-            dossier.claims.iter().enumerate().filter(|(_, claim)| claim.is_open() && !claim.is_escalated)
+            outcome.claims.iter().enumerate().filter(|(_, claim)| claim.is_open() && !claim.is_escalated)
         {
             all.push((claim.answer_by, FairTimeout::Claim(index)));
         }
@@ -66,12 +66,12 @@ impl State {
         }
         for lot in lots {
             all.push((self.acceptance_due(t, lot), FairTimeout::Acceptance(lot.id)));
-            let last = dossier.lot(lot.id).and_then(|record| record.turns.last());
+            let last = outcome.lot(lot.id).and_then(|record| record.turns.last());
             let idle = last.filter(|turn| {
                 turn.is_overdue && matches!(turn.reason, WaitReason::Start | WaitReason::Finish)
             });
             if let Some((turn, job)) = idle.and_then(|turn| Some((turn, t.job_of(lot.id, turn.operation)?)))
-                && dossier.mark(job.id, MarkKind::Stalled).is_none()
+                && outcome.mark(job.id, MarkKind::Stalled).is_none()
             {
                 all.push((
                     self.working_after(Some(&job.plant), turn.from, rules.answer_s),

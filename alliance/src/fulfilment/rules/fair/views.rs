@@ -54,13 +54,13 @@ impl State {
 
     /// Counts a lot's pieces by where they are.
     pub(in crate::fulfilment) fn fair_whereabouts(&self, t: &Traveller, lot: &Booking) -> Whereabouts {
-        let (good, dossier) = (good_pieces(lot), self.record_of(lot.id));
+        let (good, outcome) = (good_pieces(lot), self.record_of(lot.id));
         let rejections = || t.rejections.iter().filter(|rejection| rejection.lot == lot.id);
-        let written_off: u32 = rejections().map(|rejection| dossier.lost(rejection.id)).sum();
+        let written_off: u32 = rejections().map(|rejection| outcome.lost(rejection.id)).sum();
         let is_undecided =
-            |it: &&Rejection| it.remedy.is_none() || dossier.open_disagreement(it.id).is_some();
+            |it: &&Rejection| it.remedy.is_none() || outcome.open_disagreement(it.id).is_some();
         let contested: u32 =
-            rejections().filter(is_undecided).map(|it| it.pieces - dossier.lost(it.id)).sum();
+            rejections().filter(is_undecided).map(|it| it.pieces - outcome.lost(it.id)).sum();
         let legs =
             t.transfers.iter().filter(|leg| leg.is_in_stage(lot.id, stage_of(lot)) && leg.sent_at != 0);
         let on_the_road: u32 = legs.map(|leg| self.leaving(leg) - leg.pieces_received).sum();
@@ -81,14 +81,16 @@ impl State {
 
     /// The pieces that an operation is to make: the lot's, or fewer if its plant has counted fewer.
     pub fn pieces_to_work(&self, t: &Traveller, lot: &Booking, k: u32) -> u32 {
-        let job = t.job_of(lot.id, k).filter(|_| self.is_fair(lot.id) && stage_of(lot) == k);
+        let (Regime::Current | Regime::FairOnly) = self.regime(lot.id) else { return pieces_to(lot, k) };
+
+        let job = t.job_of(lot.id, k).filter(|_| stage_of(lot) == k);
         let held = job.map(|job| self.held_at(t, lot, k, &plant_stop(&job.plant, &job.member)));
         pieces_to(lot, k).min(held.filter(|held| *held > 0).unwrap_or(u32::MAX))
     }
 
     /// The pieces of a job's lot that its plant holds by the account.
     pub fn pieces_held(&self, job: &Job) -> u32 {
-        let lines = self.dossier(job.lot).into_iter().flat_map(|dossier| &dossier.movements);
+        let lines = self.outcome_record(job.lot).into_iter().flat_map(|outcome| &outcome.movements);
         let own = lines.filter(|line| line.lot == job.lot && line.stop.plant.as_ref() == Some(&job.plant));
         own.map(Movement::change).sum::<i64>().max(0) as u32
     }
@@ -106,7 +108,7 @@ impl State {
     /// What a company can expect from a booking beyond what is posted, with the sign of its statement.
     pub fn expected_fen(&self, t: &Traveller, account: &Account) -> i64 {
         let one_off = |job: &Job| {
-            if job.is_current() && !self.has_lines(job.lot) {
+            if job.is_current() && !self.applies(BookingRule::OneOffLines, job.lot) {
                 job.one_off_fen - job.one_off_charged_fen
             } else {
                 0
@@ -159,12 +161,11 @@ impl State {
 
     /// Whether only the address and contact of a booking can still change: its work is over, and parts have yet to leave.
     pub(crate) fn is_readdressable(&self, id: BookingId) -> bool {
+        let Some(t) = self.fair_traveller(id) else { return false };
         let lots = self.lots(&id);
         let is_made = lots.iter().all(|lot| !lot.is_open() || lot.is_remake);
         let is_unsent = |leg: &Transfer| leg.to.is_buyer() && leg.sent_at == 0;
-        self.is_fair(id)
-            && is_made
-            && (lots.iter().any(|lot| lot.is_open())
-                || self.traveller(id).is_some_and(|t| t.transfers.iter().any(is_unsent)))
+
+        is_made && (lots.iter().any(|lot| lot.is_open()) || t.transfers.iter().any(is_unsent))
     }
 }

@@ -22,7 +22,7 @@ fn allow(party: Account, reason: WaitReason, until: i64) -> Allowance {
 
 impl State {
     /// Counts the time since the last entry, and works out the turns from now on.
-    pub(super) fn follow_waiting(&mut self, t: &Traveller, lot: &Booking) {
+    pub(super) fn reconcile_waiting(&mut self, t: &Traveller, lot: &Booking) {
         let (now, has_claim) =
             (self.now, self.ledger.bills().get(&t.booking).is_some_and(|bill| bill.broken.is_some()));
         let running = last_started(lot).filter(|_| is_running(lot) && lot.is_open());
@@ -55,7 +55,7 @@ impl State {
     }
 
     fn turns(&self, t: &Traveller, lot: &Booking) -> Vec<Turn> {
-        let (operation, dossier) = (stage_of(lot), self.record_of(lot.id));
+        let (operation, outcome) = (stage_of(lot), self.record_of(lot.id));
         let Some(Allowance { party, reason, until }) = self.allowance(t, lot) else { return Vec::new() };
         let turn = |from, party: &Account, reason, disputed, is_overdue| Turn {
             from,
@@ -71,7 +71,7 @@ impl State {
         if place.is_some() && !is_running(lot) {
             let (earliest, end) =
                 (earliest_start(lot, operation), if until == 0 { start } else { start.min(until) });
-            for setback in dossier.lot(lot.id).into_iter().flat_map(|record| &record.setbacks) {
+            for setback in outcome.lot(lot.id).into_iter().flat_map(|record| &record.setbacks) {
                 let was = setback.starts.get(operation as usize).filter(|was| **was != 0);
                 let from = was.map_or(LATEST, |was| earliest.max(*was).max(turns[turns.len() - 1].from));
                 if from < end {
@@ -91,7 +91,7 @@ impl State {
             }
         }
         let mut open =
-            dossier.disagreements.iter().filter(|found| found.lot == lot.id && found.is_about_pieces());
+            outcome.disagreements.iter().filter(|found| found.lot == lot.id && found.is_about_pieces());
         let blocking = open.find(|found| match t.subject(found.subject) {
             Some(Subject::Transfer(x)) => {
                 found.kind == DisagreementKind::Count
@@ -103,7 +103,7 @@ impl State {
             _ => found.kind == DisagreementKind::FirstArticle,
         });
         let has_early_counter =
-            |job: &Job| job.counter.is_some() && dossier.mark(job.id, MarkKind::EarlyCounter).is_some();
+            |job: &Job| job.counter.is_some() && outcome.mark(job.id, MarkKind::EarlyCounter).is_some();
         match blocking {
             Some(found) => {
                 let from = if is_running(lot) { 0 } else { start };
@@ -235,7 +235,7 @@ impl State {
     }
 
     /// Records who is behind a disturbance that the present entry has put on a lot.
-    pub(super) fn follow_disturbance(&mut self, t: &Traveller, lot: &Booking) {
+    pub(super) fn attribute_disturbance(&mut self, t: &Traveller, lot: &Booking) {
         let Some(was) =
             self.bookings().was(&lot.id).filter(|was| was.disturbances != lot.disturbances).cloned()
         else {
@@ -282,7 +282,7 @@ impl State {
 
     /// The time that is recorded on a lot until now, against the parties that `counts` accepts.
     pub(super) fn delay_s(&self, lot: BookingId, counts: impl Fn(&Delay) -> bool) -> i64 {
-        let record = self.dossier(lot).and_then(|dossier| dossier.lot(lot));
+        let record = self.outcome_record(lot).and_then(|outcome| outcome.lot(lot));
         record
             .into_iter()
             .flat_map(|record| record.delays_at(self.now))
@@ -319,11 +319,11 @@ impl State {
 
     /// Whether the buyer has held up an open lot of its booking more than anybody else, or has left it without a plant.
     pub(super) fn is_buyers_fault(&self, t: &Traveller) -> bool {
-        let dossier = self.record_of(t.booking);
+        let outcome = self.record_of(t.booking);
         let is_own = |(lot, tracked): (&Arc<Booking>, &TrackedLot)| {
             let [own_s, others_s] =
                 [true, false].map(|own| self.delay_s(lot.id, |delay| delay.party.is_buyer() == own));
-            lot.is_open() && (own_s > others_s || dossier.fees.iter().any(|fee| fee.subject == tracked.id))
+            lot.is_open() && (own_s > others_s || outcome.fees.iter().any(|fee| fee.subject == tracked.id))
         };
         !fault(Fault::MissingMaterialCancelsFree) && self.lots(&t.booking).iter().zip(&t.lots).any(is_own)
     }

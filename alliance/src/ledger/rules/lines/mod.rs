@@ -17,11 +17,12 @@ impl State {
         whole: Whole<'_>,
         bill: &mut Bill,
         correction: Option<&Correction>,
+        is_fair: bool,
     ) {
         let id = whole.first.id;
         let agreement = self.agreement_to_rate(bill);
         whole.lots.iter().for_each(|lot| self.rate_lot(lot, bill, agreement.as_ref()));
-        self.replace_lines(whole, bill, self.price_lines(whole, bill));
+        self.replace_lines(whole, bill, self.derive_lines(whole, bill));
 
         let promise = Promised { price_fen: self.maximum_fen(whole), ..promised(whole, true, true) };
         self.sign_promise(whole, bill, &promise);
@@ -32,9 +33,9 @@ impl State {
             self.charge_lot(lot, billed, &mut pass);
         }
 
-        self.settle_scrap(whole.lots, bill, most_fen);
+        self.settle_scrap(whole.lots, bill, most_fen, is_fair);
         self.post_lines(whole, bill);
-        self.settle_delay(whole, bill);
+        self.settle_delay(whole, bill, is_fair);
 
         bill.committed_fen = match whole.lots.iter().any(|lot| lot.is_open()) {
             true => {

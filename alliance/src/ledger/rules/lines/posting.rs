@@ -4,7 +4,7 @@ use super::super::items::{gross_fen, item_of};
 use crate::base::id::{BookingId, MachineId, MemberId};
 use crate::ledger::detail::EntryDetail;
 use crate::ledger::*;
-use crate::orders::agreement::{Line, LineKind, LossCredit, Sheet};
+use crate::orders::agreement::{Line, LineKind, LossCredit, PriceLines};
 use crate::orders::booking::{Booking, Status};
 use crate::orders::lots::Whole;
 use crate::state::State;
@@ -79,22 +79,22 @@ impl State {
         machine_of(bill, line.lot, line.operation, line.payee.as_ref()?)
     }
 
-    fn put_sheet(&mut self, id: BookingId, sheet: Sheet) {
-        if self.sheet(id) != Some(&sheet)
-            && let Some(stored) = self.sheet_mut(id)
+    fn put_price_lines(&mut self, id: BookingId, priced: PriceLines) {
+        if self.price_lines(id) != Some(&priced)
+            && let Some(stored) = self.price_lines_mut(id)
         {
-            *stored = sheet;
+            *stored = priced;
         }
     }
 
     /// Stores new lines with the entries of the old ones, and reverses those that are gone.
     pub(super) fn replace_lines(&mut self, whole: Whole<'_>, bill: &Bill, mut lines: Vec<Line>) {
         let id = whole.first.id;
-        let Some(mut sheet) = self.sheet(id).cloned() else { return };
+        let Some(mut priced) = self.price_lines(id).cloned() else { return };
 
         for line in &mut lines {
-            if let Some(at) = sheet.lines.iter().position(|old| old.is_same(line)) {
-                let old = sheet.lines.remove(at);
+            if let Some(at) = priced.lines.iter().position(|old| old.is_same(line)) {
+                let old = priced.lines.remove(at);
                 line.is_kept |= old.is_kept;
                 line.waived_fen = old.waived_fen;
                 line.posted = old.posted;
@@ -112,21 +112,21 @@ impl State {
             }
         }
 
-        for mut gone in std::mem::replace(&mut sheet.lines, lines) {
+        for mut gone in std::mem::replace(&mut priced.lines, lines) {
             // The stored bill still has the machine from before a move.
             let stored = self.ledger.bills.get(&id).map_or(bill, |stored| &**stored);
             let item = self.line_item(whole.first, stored, &gone);
             self.repost_line(gone.kind, &mut gone.posted, item, None);
         }
-        sheet.proposed.retain(|it| self.ask_has_counter(id, it.job));
-        self.put_sheet(id, sheet);
+        priced.proposed.retain(|it| self.ask_has_counter(id, it.job));
+        self.put_price_lines(id, priced);
     }
 
     pub(super) fn post_lines(&mut self, whole: Whole<'_>, bill: &Bill) {
-        let Some(mut sheet) = self.sheet(whole.first.id).cloned() else { return };
-        let mut refunds: BTreeMap<Loser, i64> = sheet.credits.iter().map(|it| (Loser::of(it), 0)).collect();
+        let Some(mut priced) = self.price_lines(whole.first.id).cloned() else { return };
+        let mut refunds: BTreeMap<Loser, i64> = priced.credits.iter().map(|it| (Loser::of(it), 0)).collect();
 
-        for line in &mut sheet.lines {
+        for line in &mut priced.lines {
             let index = usize::from(line.lot.lot());
             let lot = &whole.lots[index];
             let is_due =
@@ -153,12 +153,12 @@ impl State {
             }
         }
 
-        let old = std::mem::take(&mut sheet.credits);
+        let old = std::mem::take(&mut priced.credits);
         for (loser, fen) in refunds {
             let posted = old.iter().find(|it| Loser::of(it) == loser).and_then(|it| it.posted);
-            sheet.credits.extend(self.post_refund(whole, bill, loser, posted, fen));
+            priced.credits.extend(self.post_refund(whole, bill, loser, posted, fen));
         }
-        self.put_sheet(whole.first.id, sheet);
+        self.put_price_lines(whole.first.id, priced);
     }
 
     fn post_refund(
@@ -206,18 +206,18 @@ impl State {
     /// Takes the entries off the supplies of a lot that was lost whole, so that they stand and are charged again when it is
     /// repeated. Returns them for the refund.
     pub(in crate::ledger::rules) fn restart_lines(&mut self, lot: BookingId) -> Vec<Posted> {
-        let Some(sheet) = self.sheet_mut(lot) else { return Vec::new() };
+        let Some(priced) = self.price_lines_mut(lot) else { return Vec::new() };
         let mut standing = Vec::new();
 
         let is_repeated =
             |line: &&mut Line| line.lot == lot && line.kind.is_supply() && !line.is_left_delivery();
-        for line in sheet.lines.iter_mut().filter(is_repeated) {
+        for line in priced.lines.iter_mut().filter(is_repeated) {
             standing.extend(line.posted.take());
             line.waived_fen = 0;
             line.entries.clear();
         }
         standing.extend(
-            sheet
+            priced
                 .credits
                 .extract_if(.., |it| it.lot == lot && it.kind.is_supply())
                 .filter_map(|it| it.posted),

@@ -12,7 +12,7 @@ use crate::state::State;
 
 impl State {
     pub(crate) fn lines_of(&self, lot: BookingId) -> impl Iterator<Item = &Line> {
-        self.sheet(lot).into_iter().flat_map(move |sheet| sheet.of(lot))
+        self.price_lines(lot).into_iter().flat_map(move |priced| priced.of(lot))
     }
 
     /// What a booking's lines of some kinds have charged, less refunds. The bill has the charges for work.
@@ -30,9 +30,9 @@ impl State {
     }
 
     fn posted_where(&self, id: BookingId, is_meant: impl Fn(BookingId, LineKind) -> bool) -> Split {
-        let Some(sheet) = self.sheet(id) else { return Split::default() };
-        let charges = sheet.lines.iter().filter(|it| is_meant(it.lot, it.kind)).map(|it| it.posted);
-        let refunds = sheet.credits.iter().filter(|it| is_meant(it.lot, it.kind)).map(|it| it.posted);
+        let Some(priced) = self.price_lines(id) else { return Split::default() };
+        let charges = priced.lines.iter().filter(|it| is_meant(it.lot, it.kind)).map(|it| it.posted);
+        let refunds = priced.credits.iter().filter(|it| is_meant(it.lot, it.kind)).map(|it| it.posted);
 
         charges.chain(refunds).flatten().fold(Split::default(), |sum, posted| sum + posted.split)
     }
@@ -73,7 +73,7 @@ impl State {
     /// The most that a completed booking costs for its good pieces; None if it has no lines.
     #[doc(hidden)]
     pub fn delivered_fen(&self, whole: Whole<'_>) -> Option<i64> {
-        let id = self.sheet(whole.first.id).map(|_| whole.first.id)?;
+        let id = self.price_lines(whole.first.id).map(|_| whole.first.id)?;
         let work_fen =
             self.promised_lines(id).filter(|line| line.kind.is_work()).map(|line| line.most_fen).sum();
         let unposted_fen: i64 = whole.lots.iter().map(|lot| self.unposted_lines_fen(lot, None)).sum();
@@ -103,7 +103,7 @@ impl State {
 
     /// What an operation's member has refunded of the lines, without VAT and fee.
     pub(in crate::ledger::rules) fn refunded_lines_fen(&self, lot: &Booking, k: u32) -> i64 {
-        let credits = self.sheet(lot.id).into_iter().flat_map(|sheet| &sheet.credits);
+        let credits = self.price_lines(lot.id).into_iter().flat_map(|priced| &priced.credits);
         let own = credits.filter(|it| (it.lot, it.operation) == (lot.id, k));
 
         own.map(|it| lot.net_pay_fen(-gross_fen(it.posted).unwrap_or(0))).sum()

@@ -56,7 +56,7 @@ impl Step<'_> {
 
         if elsewhere != self.task.pieces_elsewhere {
             Some("miscounts its sub-lots")
-        } else if is_waiting && self.task.set_up_since.is_some() && !self.follows_its_setup() {
+        } else if is_waiting && self.task.set_up_since.is_some() && !self.starts_after_its_setup() {
             Some("counts on a setup that is not there")
         } else if is_waiting && self.own.has_demands(self.of, self.k) && self.run_s() != Some(self.task.run_s)
         {
@@ -66,7 +66,7 @@ impl Step<'_> {
         }
     }
 
-    fn follows_its_setup(&self) -> bool {
+    fn starts_after_its_setup(&self) -> bool {
         let Step { own, task, .. } = *self;
         let here = (0..)
             .zip(&own.plan.tasks)

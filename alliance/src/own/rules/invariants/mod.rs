@@ -64,7 +64,7 @@ impl Checker<'_> {
     }
 
     /// Whether step `k` starts after all runs of the previous step, if it gets the pieces together.
-    fn follows_runs(&self, of: OrderView<'_>, k: usize) -> bool {
+    fn starts_after_runs(&self, of: OrderView<'_>, k: usize) -> bool {
         let start = (self.place)(&of.route[k]).start;
         let (whole, k) = self.own.whole_step(of, k);
 
@@ -122,7 +122,7 @@ impl Checker<'_> {
 
     /// Whether step `k` has not begun any batch before the previous step has handed it on.
     fn has_pieces(&self, of: OrderView<'_>, k: usize) -> bool {
-        let Some(batch) = self.own.batch_into(of, k) else { return self.follows_runs(of, k) };
+        let Some(batch) = self.own.batch_into(of, k) else { return self.starts_after_runs(of, k) };
         let (from, to, step) = (&of.route[k - 1], &of.route[k], &of.order.steps[k - 1]);
         let (source, wait_s) = ((self.place)(from), step.wait_after_s());
         if from.stage == Stage::Running || from.pauses {

@@ -103,8 +103,8 @@ impl Shop {
         self.t().lots[0].id
     }
 
-    fn dossier(&self) -> Arc<Dossier> {
-        self.alliance.state.dossier(self.id).unwrap().clone()
+    fn outcome_record(&self) -> Arc<OutcomeRecord> {
+        self.alliance.state.outcome_record(self.id).unwrap().clone()
     }
 
     fn wait(&mut self, seconds: i64) {

@@ -107,7 +107,7 @@ fn a_mistyped_receipt_moves_no_money_and_is_corrected_by_a_counter_entry() {
             false => shop.step(name, CorrectCount, parts, Some(20)).unwrap(),
         }
         assert_eq!((shop.fen(["bo", "c"]), shop.todo("c")), ([12_000; 2], vec![]));
-        let lines = shop.dossier().movements.clone();
+        let lines = shop.outcome_record().movements.clone();
         let received =
             lines.iter().filter(|line| (line.subject, line.kind) == (parts, MovementKind::Received));
         assert_eq!(received.map(|line| line.pieces).collect::<Vec<_>>(), [2, 18]);
@@ -238,7 +238,7 @@ fn an_outside_step_gets_a_name_and_an_address() {
     let act = FairAct { processor: Some(processor.clone()), ..FairAct::new(shop.id, NameProcessor, leg.id) };
     assert_eq!(shop.run("bo", Command::of_fair_act(act.clone())).unwrap_err().reason, Reason::NotAllowed);
     shop.run("c", Command::of_fair_act(act)).unwrap();
-    assert_eq!(shop.dossier().processor(&leg.to), Some(&processor));
+    assert_eq!(shop.outcome_record().processor(&leg.to), Some(&processor));
     shop.make(1);
     assert_eq!(shop.to_send(), ["b bo 20"]);
 }

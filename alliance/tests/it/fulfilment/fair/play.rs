@@ -301,7 +301,7 @@ impl Play {
                         && leg.sent_at == 0
                         && leg.cargo == Cargo::Workpieces
                 });
-                let is_disputed = self.shop.dossier().disagreements.iter().any(|found| {
+                let is_disputed = self.shop.outcome_record().disagreements.iter().any(|found| {
                     found.lot == lot.id && found.is_about_pieces() && found.kind == DisagreementKind::Count
                 });
                 place.filter(|_| !is_busy && !is_coming && !is_disputed)?.start
@@ -314,7 +314,7 @@ impl Play {
             TodoKind::Send if name == "bo" && self.trick == Some(Trick::NeverSends) => return None,
             TodoKind::Send
                 if name == "bo"
-                    && self.shop.dossier().disagreements.iter().any(|found| {
+                    && self.shop.outcome_record().disagreements.iter().any(|found| {
                         found.lot == lot.id
                             && found.is_about_pieces()
                             && found.kind == DisagreementKind::Count
@@ -329,7 +329,7 @@ impl Play {
                     && self.truth.get(&todo.subject)
                         != self
                             .shop
-                            .dossier()
+                            .outcome_record()
                             .disagreement(todo.subject)
                             .map(|found| &found.objector_pieces) =>
             {

@@ -127,12 +127,12 @@ fn check_balance(play: &Play) -> Verdict {
 
 /// Only companies that held the order up pay for its delay, and a buyer that did not gets its credit.
 fn check_waiting(play: &Play) -> Verdict {
-    let (state, dossier) = (&play.shop.alliance.state, play.shop.dossier());
-    let mut shares = dossier.payments.iter().filter(|paid| paid.cause == PaymentCause::Delay);
+    let (state, outcome) = (&play.shop.alliance.state, play.shop.outcome_record());
+    let mut shares = outcome.payments.iter().filter(|paid| paid.cause == PaymentCause::Delay);
     if let Some(paid) = shares.find(|paid| !play.at_fault.contains(paid.account.id())) {
         return Err(format!(
             "{:?} pays {} fen for others' delay: {:?}",
-            paid.account, -paid.fen, dossier.lots
+            paid.account, -paid.fen, outcome.lots
         ));
     }
     let lots = state.lots(&play.shop.id);

@@ -233,7 +233,7 @@ fn a_disputed_count_goes_with_the_rest_of_a_stopped_job() {
         assert_eq!(shop.step("c", FairAction::StopJob, job, Some(19)).unwrap_err().field, "count");
         shop.step("c", FairAction::StopJob, job, Some(5)).unwrap();
         let rest = shop.id.with_lot(1);
-        let found = shop.dossier().open_disagreement(leg).unwrap().clone();
+        let found = shop.outcome_record().open_disagreement(leg).unwrap().clone();
         assert_eq!((found.lot, found.supplier_pieces, found.objector_pieces), (rest, 15, 13));
         assert_eq!(shop.fen(["c"]), [3000]);
 

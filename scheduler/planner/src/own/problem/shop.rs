@@ -1,14 +1,18 @@
 //! Machines and tools as the solver's shop.
 
 use super::{Builder, HORIZON, Row};
-use millpool_alliance::own::{HORIZON_S, Need, OrderView, OwnPlan, Stage};
+use millpool_alliance::own::{HORIZON_S, OrderView, OwnPlan, Stage, ToolRequirement};
 use millpool_alliance::window::{ceil_tick, floor_tick};
 use millpool_alliance::{TICK_S, Window, Windows};
 use millpool_solver::{self as solver, Calendar, During, Tick};
 use std::collections::BTreeMap;
 
 /// A step's needs, each with its tool's index in the book.
-fn tools<'a>(own: &'a OwnPlan<'_>, of: OrderView<'a>, k: usize) -> impl Iterator<Item = (usize, &'a Need)> {
+fn tools<'a>(
+    own: &'a OwnPlan<'_>,
+    of: OrderView<'a>,
+    k: usize,
+) -> impl Iterator<Item = (usize, &'a ToolRequirement)> {
     let needs = of.order.steps[k].needs.iter();
     needs.filter_map(move |need| Some((own.book.find_tool(&of.order.plant, &need.resource).ok()?, need)))
 }

@@ -58,8 +58,8 @@ fn tool(name: &str, units: u32, shifts: Vec<Shift>) -> Tool {
     Tool { plant: site(), name: name.into(), units, shifts, remove: false }
 }
 
-fn need(name: &str, is_setup_only: bool) -> Need {
-    Need { resource: name.into(), is_setup_only }
+fn need(name: &str, is_setup_only: bool) -> ToolRequirement {
+    ToolRequirement { resource: name.into(), is_setup_only }
 }
 
 /// Monday at eight, with the lent mills m1 and m2, and a saw and a bench that have only names.

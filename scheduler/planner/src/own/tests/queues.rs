@@ -235,7 +235,7 @@ fn an_earlier_start_binds_nobody_and_moves_back_with_the_clock() {
         settle(&mut alliance);
         assert_eq!(on_m1(&alliance, id).0, start);
 
-        let delays = alliance.state.dossier(id).unwrap().lot(id).unwrap().delays_at(alliance.now);
+        let delays = alliance.state.outcome_record(id).unwrap().lot(id).unwrap().delays_at(alliance.now);
         assert_eq!(delays.iter().map(|delay| delay.seconds).sum::<i64>(), (now - 3000).max(0) * MINUTE);
     }
 }

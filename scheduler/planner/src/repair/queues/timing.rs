@@ -260,7 +260,7 @@ impl Queues<'_> {
             let start = open.start.max(from);
             let end = Occupation { start, ..work }.end_in(&station.open, changeover_s);
             let window =
-                end.map(|end| Window::new(start, end)).filter(|window| !station.spans_own_work(*window));
+                end.map(|end| Window::new(start, end)).filter(|window| !station.spans_teardown(*window));
             let Some(window) = window else {
                 from = open.end;
                 continue;

@@ -6,7 +6,7 @@
 use super::Planner;
 use crate::requests::upgrade::supported_above;
 use millpool_alliance::ledger::{Billing, Key};
-use millpool_alliance::{Command, Entry, Format, State};
+use millpool_alliance::{Command, Entry, Feature, State};
 use std::time::Duration;
 
 /// How long the first request of a term waits for the members' answers.
@@ -15,7 +15,7 @@ const MEMBERS_DEADLINE: Duration = Duration::from_secs(1);
 impl Planner {
     /// Gives the audit log its secret, as soon as the format has one.
     pub(super) async fn set_ledger_key(&mut self) {
-        let lacks_key = |state: &State| state.format() >= Format::V16 && state.ledger().head().key.is_none();
+        let lacks_key = |state: &State| state.has(Feature::Ledger) && state.ledger().head().key.is_none();
         let is_due = match &self.speculative {
             Some(speculative) => lacks_key(&speculative.state),
             None => self.consensus.with_view(|view| lacks_key(&view.state.0)),

@@ -227,7 +227,7 @@ impl Planner {
                     self.move_hold_online(&write.entry(at, Command::Confirm { booking })).await
                 }
                 Command::Arrange { .. } => self.tick_if_due(State::next_expiry, at).await,
-                _ if command.way().is_some() => self.tick_if_due(State::next_expiry, at).await,
+                _ if command.plan_change().is_some() => self.tick_if_due(State::next_expiry, at).await,
                 _ => Ok(()),
             },
         };

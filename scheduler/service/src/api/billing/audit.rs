@@ -2,9 +2,9 @@
 
 use super::*;
 use crate::records::{Prover, Side};
-use millpool_alliance::Format;
 use millpool_alliance::ledger::Key;
 use millpool_alliance::ledger::detail::Annotation;
+use millpool_alliance::{Feature, Format};
 use millpool_messages::msg;
 
 impl Core {
@@ -16,11 +16,12 @@ impl Core {
         read: impl FnOnce(&Books, &Prover<'_>) -> Result<T, Fault> + Send + 'static,
     ) -> Result<T, Status> {
         let is_starting = |state: &State| {
-            state.ledger().head().key.is_none() && !(Format::OLDEST..Format::V16).contains(&state.format())
+            state.ledger().head().key.is_none()
+                && (state.format() < Format::OLDEST || state.has(Feature::Ledger))
         };
         self.wait_while(is_starting).await;
         self.books(caller, consistency, |books| {
-            books.state.require_format(Format::V16, "the audit log")?;
+            books.state.require(Feature::Ledger, "the audit log")?;
             let ledger = books.state.ledger();
             let key = ledger.head().key.ok_or_else(|| {
                 Refusal::new(

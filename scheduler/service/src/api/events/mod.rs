@@ -15,7 +15,7 @@ use crate::planner::Failure;
 use millpool_alliance::fulfilment::feed::FeedPosition;
 use millpool_alliance::ledger::Account;
 use millpool_alliance::refusal::within;
-use millpool_alliance::{Caller, Format, Refusal};
+use millpool_alliance::{Caller, Feature, Format, Refusal};
 use millpool_proto::v1;
 use prost::Message as _;
 use std::time::Duration;
@@ -41,7 +41,7 @@ impl Reader {
 
         let view = core.read(None).await?;
         let state = &view.state.0;
-        state.require_format(Format::V19, "EventService").map_err(|refusal| refused(&refusal))?;
+        state.require(Feature::EventFeeds, "EventService").map_err(|refusal| refused(&refusal))?;
         let position = cursor::read(cursor, &state.feed_of(&account)).map_err(|refusal| refused(&refusal))?;
 
         Ok(Reader { core, account, position })

@@ -3,7 +3,7 @@
 use crate::wire::Mapped as _;
 use millpool_alliance::fulfilment::{Channel, ChannelKind};
 use millpool_alliance::ledger::Account;
-use millpool_alliance::{Format, Reason, Refusal, State};
+use millpool_alliance::{Feature, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::v1;
 
@@ -14,7 +14,7 @@ fn stored<'a>(state: &'a State, account: &Account, name: &str) -> Option<&'a Cha
 /// Gives a response's Feishu channels their kind, once every node accepts that kind in a request.
 pub(super) fn shown(state: &State, account: &Account, mut company: v1::Company) -> v1::Company {
     for channel in &mut company.channels {
-        if state.format() >= Format::V18
+        if state.has(Feature::FeishuChannels)
             && stored(state, account, &channel.name).is_some_and(Channel::is_feishu)
         {
             channel.set_kind(v1::ChannelKind::Feishu);
@@ -27,7 +27,7 @@ pub(super) fn shown(state: &State, account: &Account, mut company: v1::Company) 
 pub(super) fn store(state: &State, account: &Account, company: &mut v1::Company) -> Result<(), Refusal> {
     let channels = company.channels.iter_mut().enumerate();
     for (index, given) in channels.filter(|(_, given)| given.kind() == v1::ChannelKind::Feishu) {
-        state.require_format(Format::V18, "a Feishu channel")?;
+        state.require(Feature::FeishuChannels, "a Feishu channel")?;
         let kept = stored(state, account, &given.name).filter(|known| known.shown_target() == given.target);
         // A DingTalk channel has the same rules: an allowed URL and an optional secret.
         given.kind = ChannelKind::Dingtalk.wire();

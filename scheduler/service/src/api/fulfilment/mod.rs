@@ -1,9 +1,9 @@
 //! `FulfilmentService`. The state machine decides who sees and does what; `view` turns that into messages.
 
 pub(super) mod company;
-mod dossier;
 mod feishu;
 pub(super) mod inbox;
 pub(super) mod lists;
+mod outcomes;
 pub(super) mod steps;
 pub(super) mod view;

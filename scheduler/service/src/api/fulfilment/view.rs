@@ -1,6 +1,6 @@
 //! A booking's fulfilment as one party sees it.
 
-use super::dossier::DossierView;
+use super::outcomes::OutcomeView;
 use crate::api::shop_floor::{assigned_steps, order_for_plant};
 use crate::wire::{Mapped, booking as wire, narrow};
 use millpool_alliance::fulfilment::{
@@ -40,7 +40,7 @@ pub(super) fn fulfilment(state: &State, caller: &Caller, id: BookingId) -> Optio
     let purchase_number =
         if shown_order.reference.is_empty() { "" } else { state.purchase_number(whole.first) };
 
-    let has_lines = state.sheet(id).is_some();
+    let has_lines = state.price_lines(id).is_some();
     let unread = state.unread().from((id.whole(), 0)).take_while(|(key, _)| key.0 == id.whole());
     Some(v1::Fulfilment {
         unread: unread.filter_map(|(_, it)| super::inbox::shown(state, caller, it)).collect(),
@@ -234,13 +234,13 @@ impl<'a> View<'a> {
         [released, fair].concat()
     }
 
-    fn dossier(&self) -> Option<DossierView<'_>> {
+    fn outcome_record(&self) -> Option<OutcomeView<'_>> {
         let View { state, t, party, .. } = self;
-        Some(DossierView { state, t, dossier: state.dossier(t.booking)?, party })
+        Some(OutcomeView { state, t, outcome: state.outcome_record(t.booking)?, party })
     }
 
     fn disagreement(&self, subject: u32) -> Option<v1::Disagreement> {
-        self.dossier()?.disagreement(subject)
+        self.outcome_record()?.disagreement(subject)
     }
 
     /// The jobs that the party sees.
@@ -266,15 +266,15 @@ impl<'a> View<'a> {
             drawing: reader.drawing.wire(),
             at_s: reader.at,
         });
-        let dossier = self.dossier();
+        let outcome = self.outcome_record();
         let sees_drawings = party.sees_all() || party.job_with_drawings(t).is_some();
         v1::Fulfilment {
             is_tracked: true,
-            has_fair_outcomes: dossier.is_some(),
-            waits: dossier.as_ref().map(DossierView::waits).unwrap_or_default(),
-            delays: dossier.as_ref().map(DossierView::delays).unwrap_or_default(),
-            claims: dossier.as_ref().map(DossierView::claims).unwrap_or_default(),
-            movements: dossier.as_ref().map(DossierView::movements).unwrap_or_default(),
+            has_fair_outcomes: outcome.is_some(),
+            waits: outcome.as_ref().map(OutcomeView::waits).unwrap_or_default(),
+            delays: outcome.as_ref().map(OutcomeView::delays).unwrap_or_default(),
+            claims: outcome.as_ref().map(OutcomeView::claims).unwrap_or_default(),
+            movements: outcome.as_ref().map(OutcomeView::movements).unwrap_or_default(),
             price_fen: t
                 .jobs
                 .iter()
@@ -372,7 +372,7 @@ impl<'a> View<'a> {
             position: site.position.filter(|_| !is_outside).wire(),
             processor_name: String::new(),
         };
-        match self.state.dossier(self.t.booking).and_then(|dossier| dossier.processor(stop)).cloned() {
+        match self.state.outcome_record(self.t.booking).and_then(|outcome| outcome.processor(stop)).cloned() {
             Some(Processor { name: processor_name, address, contact_name, contact_phone }) => {
                 v1::Stop { processor_name, address, contact_name, contact_phone, ..shown }
             }
@@ -474,7 +474,7 @@ impl<'a> View<'a> {
             pieces_overruled: self.state.overruled(rejection),
             wanted_remedy: self
                 .state
-                .dossier(rejection.lot)
+                .outcome_record(rejection.lot)
                 .and_then(|it| it.wanted_remedy(rejection.id))
                 .wire(),
             is_remake_owed: self.state.is_remake_owed(rejection),
@@ -495,8 +495,8 @@ impl<'a> View<'a> {
     }
 
     fn event(&self, event: &TimelineEvent) -> v1::TimelineEvent {
-        let dossier = self.state.dossier(self.t.booking);
-        let taken = dossier.and_then(|it| it.steps.iter().find(|step| step.event == event.number));
+        let outcome = self.state.outcome_record(self.t.booking);
+        let taken = outcome.and_then(|it| it.steps.iter().find(|step| step.event == event.number));
 
         v1::TimelineEvent {
             number: event.number,
@@ -520,8 +520,8 @@ impl<'a> View<'a> {
         let (t, lot) = (self.t, self.lot_or_first(todo.lot));
         let mut shown = v1::Todo {
             kind: self
-                .dossier()
-                .and_then(|dossier| dossier.todo_kind(todo))
+                .outcome_record()
+                .and_then(|outcome| outcome.todo_kind(todo))
                 .map_or(todo.kind.wire(), Into::into),
             booking_id: todo.lot.to_string(),
             subject_id: todo.subject,

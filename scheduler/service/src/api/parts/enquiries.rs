@@ -11,7 +11,7 @@ use millpool_alliance::encoding::checksum;
 use millpool_alliance::parts::{NewEnquiry, PLANTS_MAX, PartCommand, PlantAnswer};
 use millpool_alliance::refusal::text;
 use millpool_alliance::supplies::PriceList;
-use millpool_alliance::{Caller, Command, Entry, Format, Order, PlantId, Reason, Refusal, State};
+use millpool_alliance::{Caller, Command, Entry, Feature, Order, PlantId, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use std::cmp::Reverse;
@@ -115,7 +115,7 @@ fn read_blank(
     request: &v1::AnswerEnquiryRequest,
 ) -> Result<v1::Order, Refusal> {
     if request.size.is_some() || request.mass_g > 0 {
-        state.require_format(Format::V19, "size")?;
+        state.require(Feature::PlantsChooseBlanks, "size")?;
     }
 
     let size = request.size.or(asked.size);

@@ -12,7 +12,7 @@ use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::ledger::share;
 use millpool_alliance::refusal::within;
 use millpool_alliance::window::LATEST;
-use millpool_alliance::{Format, MachineId, Order, Reason, Refusal, State, Terms};
+use millpool_alliance::{Feature, Format, MachineId, Order, Reason, Refusal, State, Terms};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use std::collections::BTreeSet;
@@ -112,7 +112,9 @@ pub(in crate::api) async fn price(
 pub(super) async fn check(core: &Core, basket: &v1::Basket) -> Result<(), Status> {
     check_limits(basket).map_err(|refusal| refused(&refusal))?;
     core.wait_while(|state| state.format() < Format::OLDEST).await;
-    core.applied().require_format(Format::V18, "a basket or a quotation").map_err(|refusal| refused(&refusal))
+    core.applied()
+        .require(Feature::Quotations, "a basket or a quotation")
+        .map_err(|refusal| refused(&refusal))
 }
 
 fn check_limits(basket: &v1::Basket) -> Result<(), Refusal> {

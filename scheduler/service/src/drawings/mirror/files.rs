@@ -8,7 +8,7 @@ use crate::drawings::content::Parts;
 use crate::replica::Replica;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
-use millpool_alliance::Format;
+use millpool_alliance::Feature;
 use millpool_messages::{List, Message, msg};
 use millpool_proto::v1::{PeerFile, PeerFileKind};
 use object_store::path::Path as Key;
@@ -68,7 +68,7 @@ impl Mirror {
 
     /// Whether every member can copy files. An older release cannot.
     pub fn is_supported(&self) -> bool {
-        self.consensus.with_view(|view| view.state.0.format()) >= Format::V18
+        self.consensus.with_view(|view| view.state.0.has(Feature::FileCopies))
     }
 
     /// Whether the cluster has several voters. A node that is still joining does not count.

@@ -4,30 +4,8 @@ use super::*;
 use crate::fulfilment::waypoint::Waypoint;
 
 impl State {
-    /// When silence counts each open transfer as received, with its index.
-    pub(in crate::fulfilment) fn receipt_timeouts(
-        &self,
-        t: &Traveller,
-        lots: &[Arc<Booking>],
-    ) -> Vec<(i64, usize)> {
-        let mut options = lots.iter().flat_map(|lot| &lot.order.options);
-        let must_deliver = options.any(|options| options.handover == Some(Handover::Deliver));
-        let times_out = |leg: &Transfer| {
-            leg.sent_at != 0
-                || leg.to.is_buyer() && !(must_deliver && leg.cargo == Cargo::Parts)
-                || !leg.is_on_route
-        };
-        let open = t
-            .transfers
-            .iter()
-            .enumerate()
-            .filter(|(_, leg)| leg.received_at == 0 && leg.ready_at != 0 && times_out(leg));
-        let receipt_s = i64::from(self.fulfilment_rules().receipt_s);
-        open.map(|(x, leg)| (leg.sent_at.max(leg.ready_at).max(leg.due) + receipt_s, x)).collect()
-    }
-
     /// Counts a lot's pieces by where they are.
-    pub(in crate::fulfilment) fn frozen_whereabouts(&self, t: &Traveller, lot: &Booking) -> Whereabouts {
+    pub(in crate::fulfilment) fn basic_whereabouts(&self, t: &Traveller, lot: &Booking) -> Whereabouts {
         let rejected = |is_written_off: bool| -> u32 {
             let counts = |r: &&Rejection| {
                 r.lot == lot.id && is_written_off == matches!(r.remedy, Some(Remedy::Credit | Remedy::Remake))
@@ -47,7 +25,7 @@ impl State {
         }
     }
 
-    pub(in crate::fulfilment) fn follow_transfers(&self, t: &mut Traveller, lot: &Booking) {
+    pub(super) fn reconcile_transfers(&self, t: &mut Traveller, lot: &Booking) {
         let mut planned: Vec<Transfer> = t
             .transfers
             .extract_if(.., |leg| leg.lot == lot.id && leg.is_on_route && leg.sent_at == 0)
@@ -115,7 +93,7 @@ impl State {
     }
 
     /// Takes the legs before this one as received.
-    pub(in crate::fulfilment) fn imply_earlier_legs(&self, t: &mut Traveller, x: usize) {
+    pub(super) fn imply_earlier_legs(&self, t: &mut Traveller, x: usize) {
         let Transfer { lot, is_on_route, .. } = t.transfers[x];
         for leg in t.transfers[..x].iter_mut().filter(|leg| is_on_route && leg.is_on_route && leg.lot == lot)
         {
@@ -123,7 +101,7 @@ impl State {
         }
     }
 
-    pub(in crate::fulfilment) fn send(&self, t: &mut Traveller, x: usize, act: &Act) -> Result<(), Refusal> {
+    pub(super) fn send(&self, t: &mut Traveller, x: usize, act: &Act) -> Result<(), Refusal> {
         text("carrier", &act.carrier, 0, 100)?;
         text("tracking_number", &act.tracking_number, 0, 100)?;
         let pieces = t.transfers[x].pieces;
@@ -149,12 +127,7 @@ impl State {
         Ok(())
     }
 
-    pub(in crate::fulfilment) fn receive(
-        &mut self,
-        t: &mut Traveller,
-        x: usize,
-        pieces: u32,
-    ) -> Result<(), Refusal> {
+    pub(super) fn receive(&mut self, t: &mut Traveller, x: usize, pieces: u32) -> Result<(), Refusal> {
         let (sent, least) = (t.transfers[x].pieces, t.transfers[x].pieces_received + 1);
         if pieces != 0 && !(least..=sent).contains(&pieces) {
             let accepted = msg!(
@@ -192,7 +165,7 @@ impl State {
     }
 
     /// Starts a lot's route again with new material.
-    pub(in crate::fulfilment) fn restart_route(&self, t: &mut Traveller, lot: BookingId) {
+    pub(super) fn restart_route(&self, t: &mut Traveller, lot: BookingId) {
         t.lot_mut(lot).is_restarted = true;
         for leg in t.transfers.iter_mut().filter(|leg| leg.lot == lot && leg.is_on_route && leg.sent_at != 0)
         {
@@ -202,7 +175,7 @@ impl State {
     }
 
     /// Starts a lot again after operation `k` has scrapped all its pieces.
-    pub(in crate::fulfilment) fn restart_lot(&self, t: &mut Traveller, lot: &Booking, k: u32) {
+    pub(super) fn restart_lot(&self, t: &mut Traveller, lot: &Booking, k: u32) {
         self.restart_route(t, lot.id);
         // As in the ledger, what was paid for earlier work on the lost pieces stands.
         let is_redone =
@@ -214,7 +187,7 @@ impl State {
     }
 
     /// Sends or returns the difference between the two ordered quantities.
-    pub(in crate::fulfilment) fn follow_amended_legs(&self, t: &mut Traveller, old: &Booking) {
+    pub(in crate::fulfilment) fn reconcile_amended_legs(&self, t: &mut Traveller, old: &Booking) {
         let new = self.bookings().get(&old.id);
         let same_stock = new.filter(|new| is_same_stock(&old.order, &new.order));
         t.transfers.retain(|leg| leg.lot != old.id || leg.sent_at != 0 || !leg.is_on_route || new.is_some());

@@ -1,22 +1,22 @@
-//! A booking's dossier as one party sees it.
+//! A booking's outcome record as one party sees it.
 
 use crate::wire::Mapped;
 use millpool_alliance::State;
 use millpool_alliance::fulfilment::{
-    Dossier, LotRecord, Party, PartyClaim, Subject, Todo, TodoKind, Traveller,
+    LotRecord, OutcomeRecord, Party, PartyClaim, Subject, Todo, TodoKind, Traveller,
 };
 use millpool_alliance::ledger::Account;
 use millpool_proto::v1;
 
-/// A dossier and the party that reads it.
-pub(super) struct DossierView<'a> {
+/// An outcome record and the party that reads it.
+pub(super) struct OutcomeView<'a> {
     pub(super) state: &'a State,
     pub(super) t: &'a Traveller,
-    pub(super) dossier: &'a Dossier,
+    pub(super) outcome: &'a OutcomeRecord,
     pub(super) party: &'a Party,
 }
 
-impl DossierView<'_> {
+impl OutcomeView<'_> {
     fn knows(&self, account: &Account) -> bool {
         self.party.sees_all() || self.party.account == *account
     }
@@ -46,15 +46,15 @@ impl DossierView<'_> {
     }
 
     pub(super) fn claims(&self) -> Vec<v1::Disagreement> {
-        self.dossier.claims.iter().filter_map(|claim| self.claim(claim)).collect()
+        self.outcome.claims.iter().filter_map(|claim| self.claim(claim)).collect()
     }
 
     pub(super) fn disagreement(&self, subject: u32) -> Option<v1::Disagreement> {
-        if let Some(claim) = self.dossier.open_claim(subject).and_then(|claim| self.claim(claim)) {
+        if let Some(claim) = self.outcome.open_claim(subject).and_then(|claim| self.claim(claim)) {
             return Some(claim);
         }
 
-        let (found, name) = (self.dossier.disagreement(subject)?, |account| self.state.company_name(account));
+        let (found, name) = (self.outcome.disagreement(subject)?, |account| self.state.company_name(account));
         Some(v1::Disagreement {
             kind: found.kind.wire(),
             supplier_name: name(&found.supplier),
@@ -79,7 +79,7 @@ impl DossierView<'_> {
     /// The lots in which the party has a job, or all of them, with their ids.
     fn lots(&self) -> impl Iterator<Item = (String, &LotRecord)> {
         let lots =
-            self.dossier.lots.iter().zip(0..).map(|(record, index)| (self.t.booking.with_lot(index), record));
+            self.outcome.lots.iter().zip(0..).map(|(record, index)| (self.t.booking.with_lot(index), record));
         lots.filter(|(id, _)| {
             self.party.sees_all() || self.party.jobs(self.t).any(|job| job.lot == *id && job.was_offered)
         })
@@ -134,7 +134,7 @@ impl DossierView<'_> {
 
     pub(super) fn movements(&self) -> Vec<v1::PieceMovement> {
         let lines = self
-            .dossier
+            .outcome
             .movements
             .iter()
             .filter(|line| self.party.sees_all() || self.party.is_at(&line.stop));

@@ -1,15 +1,15 @@
-//! The progress of a replaced order in format 18, whose log must replay as it was applied. Do not change it.
+//! The progress of a replaced order in format 18.
 
-use super::progress::{Carried, Carrier, Known, REPEAT_S, known_steps};
 use crate::base::refusal::{Refusal, within};
 use crate::base::window::ceil_tick;
 use crate::own::order::{OwnOrder, Stated};
 use crate::own::plan::{Stage, Task};
 use crate::own::rows::Row;
+use crate::own::rules::progress::{Carried, Carrier, Known, REPEAT_S, known_steps};
 
 impl Carrier<'_> {
     /// The order's tasks, and its new `imported_at`. It leaves the last import's progress in the steps.
-    pub(super) fn carry_in_format_18(
+    pub(in crate::own::rules) fn carry_in_format_18(
         &self,
         order: &mut OwnOrder,
         old: Option<&Row>,

@@ -1,4 +1,4 @@
-//! Dossiers and the commands of the rules for fair outcomes as messages.
+//! Outcome records and the commands of the rules for fair outcomes as messages.
 
 use super::Mapped;
 use millpool_alliance::Refusal;
@@ -29,7 +29,7 @@ structs! {
     DeferredFee => pb::DeferredFee { subject, slot }
     Mark => pb::Mark { subject, kind, other }
     NamedStop => pb::NamedStop { stop, processor }
-    Dossier => pb::Dossier {
+    OutcomeRecord => pb::Dossier {
         booking, lots, disagreements, losses, movements, payments, pay_limits, fees, marks, processors, claims,
         steps,
     }
@@ -39,7 +39,7 @@ structs! {
     }
     PolicyChange => pb::PolicyChange { policy, extension, expected_revision }
     Processor => v1::Processor { name, address, contact_name, contact_phone }
-    DossierImage => pb::DossierImage { dossiers, policy }
+    OutcomeImage => pb::DossierImage { records: dossiers, policy }
 }
 
 map!(mod fen, Option<i64> => Option<i64>, |own| *own, |wire| Ok(wire));

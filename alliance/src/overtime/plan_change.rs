@@ -1,7 +1,7 @@
 //! Applying what the planner's search has chosen: lots, moves and overtime in one entry.
 
 use super::claims::no_rescue;
-use super::types::{ApplyWay, CLAIMS_MAX, Claim};
+use super::types::{CLAIMS_MAX, Claim, PlanChange};
 use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::base::refusal::{Refusal, within};
@@ -12,30 +12,39 @@ use crate::schedule::rules::unchanged;
 use crate::state::State;
 
 impl State {
-    pub(crate) fn apply_way(&mut self, caller: &Caller, way: &ApplyWay) -> Result<Reply, Refusal> {
+    pub(crate) fn apply_plan_change(
+        &mut self,
+        caller: &Caller,
+        planned: &PlanChange,
+    ) -> Result<Reply, Refusal> {
         self.require(Feature::Overtime, "overtime")?;
         // Format 18 has only overtime for one lot, with nothing moved out of it.
         let is_combined = self.has(Feature::CombinedOvertime);
-        within("option.overtime (count)", way.claims.len() as i64, (!is_combined).into(), CLAIMS_MAX as i64)?;
+        within(
+            "option.overtime (count)",
+            planned.claims.len() as i64,
+            (!is_combined).into(),
+            CLAIMS_MAX as i64,
+        )?;
 
-        match (&way.command, way.rescued) {
+        match (&planned.command, planned.rescued) {
             (Command::Book { buyer, order, terms, placement, hold_s }, None) => {
                 let id = BookingId::numbered(self.bookings_given + 1);
-                self.buy_overtime(id, &way.claims, *hold_s, &[])?;
+                self.buy_overtime(id, &planned.claims, *hold_s, &[])?;
                 let reply = self.book(buyer.clone(), order.clone(), terms, placement, *hold_s)?;
-                self.check_used(id, &way.claims).map(|()| reply)
+                self.check_used(id, &planned.claims).map(|()| reply)
             }
             (Command::Arrange { change, layout }, None) if is_combined => {
-                self.arrange_with_overtime(caller, change, layout, &way.claims)
+                self.arrange_with_overtime(caller, change, layout, &planned.claims)
             }
             (Command::CommitPlan { kind: PlanKind::Repair, base_revision, moves, .. }, None)
-                if way.times_queues =>
+                if planned.times_queues =>
             {
                 self.commit_queues(*base_revision, moves)
             }
             (Command::CommitPlan { kind: PlanKind::Repair, base_revision, moves, figures }, Some(id)) => {
                 unchanged(&id, self.plan_revision, *base_revision)?;
-                self.repair_lot(id, way, moves, *figures)
+                self.repair_lot(id, planned, moves, *figures)
             }
             _ => Err(no_rescue()),
         }
@@ -82,18 +91,18 @@ impl State {
     fn repair_lot(
         &mut self,
         id: BookingId,
-        way: &ApplyWay,
+        planned: &PlanChange,
         moves: &[Move],
         figures: PlanFigures,
     ) -> Result<Reply, Refusal> {
         let mut leaving = operations_of(moves);
         leaving.retain(|(lot, _)| self.has(Feature::CombinedOvertime) && *lot != id);
-        let is_paid_by_others = self.open_for_rescue(id, &way.claims, &leaving)?;
+        let is_paid_by_others = self.open_for_rescue(id, &planned.claims, &leaving)?;
 
         let mut lots = vec![id];
-        if !way.sub_lots.is_empty() {
+        if !planned.sub_lots.is_empty() {
             self.require(Feature::CombinedOvertime, "splitting a displaced lot")?;
-            lots.extend(self.on_lot_dividing(id, &way.sub_lots, moves)?);
+            lots.extend(self.on_lot_dividing(id, &planned.sub_lots, moves)?);
         }
         let reply = self.commit_plan(PlanKind::Repair, self.revision, moves, figures)?;
 
@@ -101,7 +110,7 @@ impl State {
         if is_paid_by_others && lots.iter().any(is_at_risk) {
             return Err(no_rescue());
         }
-        self.check_used(id, &way.claims).map(|()| reply)
+        self.check_used(id, &planned.claims).map(|()| reply)
     }
 
     /// Opens overtime, and adds its premium to what the buyer has accepted. A plant learns of a hold only when it is confirmed.

@@ -3,8 +3,10 @@
 use crate::base::features::Feature;
 use crate::base::id::MachineId;
 use crate::base::refusal::{Reason, Refusal, within};
+use crate::base::window::TICK_S;
 use crate::command::{Caller, Event, Happening, Reply};
-use crate::schedule::line::{MachineState, Phase};
+use crate::fulfilment::{DatedReport, check_time, milestone};
+use crate::orders::booking::{Booking, Progress};
 use crate::state::State;
 use millpool_messages::msg;
 
@@ -20,7 +22,45 @@ impl State {
     }
 
     /// The same for a report with its own time, on which the person may insist.
-    pub(crate) fn report_event(
+    pub(crate) fn report_dated(
+        &mut self,
+        caller: &Caller,
+        DatedReport { mut event, started_at, is_confirmed }: DatedReport,
+    ) -> Result<(), Refusal> {
+        let plant = self.station(&event.machine)?.machine.plant.clone();
+        self.owns_plant(caller, &plant, "machine_id", &event.machine)?;
+
+        // A phone's clock may be a little ahead.
+        if event.at == 0 || (self.now..=self.now + TICK_S).contains(&event.at) {
+            event.at = self.now;
+        }
+
+        let mut earliest = self.now - i64::from(self.fulfilment_rules().backdate_s);
+        if let Some((id, k)) = milestone(&event).filter(|_| !event.what.is_of_own_order()) {
+            let mut lot = Booking::clone(self.known_to(&event.machine, &id, k)?);
+            earliest = earliest.max(lot.created_at);
+            if started_at != 0 && matches!(event.what, Happening::Finished { .. }) {
+                check_time("started_at_s", started_at, lot.created_at, event.at.min(self.now))?;
+                if let Progress::Running { started_at: reported, .. } = &mut lot.steps[k as usize].progress {
+                    *reported = started_at;
+                    self.put_booking(lot);
+                } else {
+                    let what = Happening::Started { booking: id, operation: k };
+                    self.screen_manual_event(
+                        &plant,
+                        &Event { at: started_at, what, ..event.clone() },
+                        is_confirmed,
+                    )?;
+                }
+            }
+            earliest = earliest.max(self.booking(&id)?.steps[k as usize].started_at().unwrap_or(0));
+        }
+
+        check_time("at_s", event.at, earliest, self.now)?;
+        self.report_event(caller, event, is_confirmed).map(drop)
+    }
+
+    fn report_event(
         &mut self,
         caller: &Caller,
         Event { at, machine, mut what, .. }: Event,
@@ -29,17 +69,20 @@ impl State {
         self.require(Feature::ManualReports, "a manual report")?;
         let plant = self.station(&machine)?.machine.plant.clone();
         self.owns_plant(caller, &plant, "machine_id", &machine)?;
+
         if what.is_of_own_order() {
             return self
-                .on_own_report(caller, &plant, &Event { seq: 0, at, machine, what }, is_confirmed)
+                .report_own_work(caller, &plant, &Event { seq: 0, at, machine, what }, is_confirmed)
                 .map(|()| Reply::Stored);
         }
+
         self.check_manual(&machine, &what)?;
         if let Happening::Finished { by_hand, .. } = &mut what {
             *by_hand = true;
         }
         let event = Event { seq: 0, at, machine, what };
-        self.on_manual_report(&plant, &event, is_confirmed)?;
+        self.screen_manual_event(&plant, &event, is_confirmed)?;
+
         if let Some((booking, operation)) = event.what.in_hand() {
             self.work_until_now(&booking, operation, at);
         }
@@ -79,19 +122,5 @@ impl State {
                 msg!("report-needs-agent", "only an agent can make this report"),
             )),
         }
-    }
-
-    /// Without an agent, a machine's state follows from the reports, so that its time is counted.
-    pub(crate) fn derive_state(&mut self, machine: &MachineId) -> Result<(), Refusal> {
-        let station = self.station(machine)?;
-        let state = match station.line.iter().any(|o| o.phase == Phase::Running) {
-            _ if station.down.is_some() => MachineState::Blocked,
-            true => MachineState::Producing,
-            false => MachineState::Idle,
-        };
-        if state != station.state && self.agents().get(&station.machine.plant).is_none() {
-            self.turn(machine, self.now, state);
-        }
-        Ok(())
     }
 }

@@ -1,6 +1,6 @@
-//! The dossier: what the rules for fair outcomes record about a booking, beside its traveller.
+//! The outcome record: what the rules for fair outcomes record about a booking, beside its traveller.
 //!
-//! The traveller's types are released and cannot grow. A booking follows the fair rules exactly if it has a dossier.
+//! The traveller's types are released and cannot grow. A booking follows the fair rules exactly if it has an outcome record.
 
 use super::fair_action::FairAction;
 use super::job::Remedy;
@@ -189,7 +189,7 @@ pub struct Setback {
     pub starts: Vec<i64>,
 }
 
-/// What the dossier knows of one lot.
+/// What the outcome record knows of one lot.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct LotRecord {
     /// Whom it waits for until something happens, earliest first.
@@ -343,7 +343,7 @@ pub struct TakenStep {
 
 /// The record of one booking under the fair rules.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Dossier {
+pub struct OutcomeRecord {
     /// The whole booking.
     pub booking: BookingId,
     /// One per lot.
@@ -430,9 +430,9 @@ impl LotRecord {
     }
 }
 
-impl Dossier {
-    pub(super) fn new(booking: BookingId) -> Dossier {
-        Dossier {
+impl OutcomeRecord {
+    pub(super) fn new(booking: BookingId) -> OutcomeRecord {
+        OutcomeRecord {
             booking,
             lots: Vec::new(),
             disagreements: Vec::new(),

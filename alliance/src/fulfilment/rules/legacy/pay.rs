@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 type Amounts = BTreeMap<(Kind, u32, Account, Account), i64>;
 
 impl State {
-    pub(in crate::fulfilment) fn follow_pay(&mut self, t: &mut Traveller, lot: &Booking) {
+    pub(super) fn post_basic_payouts(&mut self, t: &mut Traveller, lot: &Booking) {
         self.charge_one_offs(t, lot);
         // Without a bill, nothing changes any more.
         let Some(gap_fen) = self.price_gap_fen(lot) else { return };
@@ -59,5 +59,27 @@ impl State {
             }
         }
         due
+    }
+
+    /// Charges the one-off costs of a lot's jobs that are finished, or that the buyer has dropped, unless they are price lines.
+    pub(in crate::fulfilment) fn charge_one_offs(&mut self, t: &mut Traveller, lot: &Booking) {
+        if self.applies(BookingRule::OneOffLines, lot.id) {
+            return;
+        }
+
+        for job in
+            t.jobs.iter_mut().filter(|job| job.lot == lot.id && job.one_off_fen > job.one_off_charged_fen)
+        {
+            let is_dropped_by_buyer = matches!(job.end_cause, Some(EndCause::Cancelled | EndCause::Amended));
+            if job.stage == JobStage::Finished || is_dropped_by_buyer {
+                self.charge_one_off(
+                    lot,
+                    job.first(),
+                    job.member.clone(),
+                    job.one_off_fen - job.one_off_charged_fen,
+                );
+                job.one_off_charged_fen = job.one_off_fen;
+            }
+        }
     }
 }

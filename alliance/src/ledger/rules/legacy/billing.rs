@@ -1,10 +1,10 @@
 //! Bookings without price lines: those from before format 19, and those without fair outcomes. Their supplies are part of an
-//! operation's charge, and premiums and one-off costs are posted once, outside the promise. Released logs replay through this
-//! code, so it must not change.
+//! operation's charge, and premiums and one-off costs are posted once, outside the promise.
 
-use super::charges::{Pass, promised, room_fen};
-use super::items::{item_of, within_fen};
 use crate::base::id::MemberId;
+use crate::ledger::rules::charges::{Pass, promised, room_fen};
+use crate::ledger::rules::items::{item_of, within_fen};
+use crate::ledger::rules::scrap::pieces_after;
 use crate::ledger::*;
 use crate::orders::booking::{Booking, Progress, Status};
 use crate::orders::lots::Whole;
@@ -13,14 +13,15 @@ use crate::state::State;
 use crate::supplies::PricedSupplies;
 
 impl State {
-    pub(super) fn settle_without_lines(
+    pub(in crate::ledger::rules) fn settle_without_lines(
         &mut self,
         whole: Whole<'_>,
         bill: &mut Bill,
         correction: Option<&Correction>,
+        is_fair: bool,
     ) {
         let id = whole.first.id;
-        let promise = promised(whole, self.ask_has_traveller(id), self.ask_is_fair(id));
+        let promise = promised(whole, self.ask_has_traveller(id), is_fair);
         self.sign_promise(whole, bill, &promise);
 
         let due_fen = whole.delivery().map_or(promise.price_fen, |delivery| delivery.amount_due_fen);
@@ -32,8 +33,8 @@ impl State {
             self.charge_lot(lot, &mut bill.lots[index], &mut pass);
         }
 
-        self.settle_scrap(whole.lots, bill, most_fen);
-        self.settle_delay(whole, bill);
+        self.settle_scrap(whole.lots, bill, most_fen, is_fair);
+        self.settle_delay(whole, bill, is_fair);
 
         let is_open = whole.lots.iter().any(|lot| lot.is_open());
         let unpaid =
@@ -48,11 +49,16 @@ impl State {
     }
 
     /// What an operation's supplies add to its metered time if the whole lot is delivered.
-    pub(super) fn earned_supplies(&self, lot: &Booking, k: usize, work: &Work) -> PricedSupplies {
+    pub(in crate::ledger::rules) fn earned_supplies(
+        &self,
+        lot: &Booking,
+        k: usize,
+        work: &Work,
+    ) -> PricedSupplies {
         let agreed = self.supplies_in_charge(lot, k);
         let earned = match (&lot.steps[k].progress, work.usage.map(|usage| usage.source)) {
             (Progress::Finished { pieces_good, .. }, Some(Source::Interrupted)) => {
-                let passed = super::scrap::pieces_after(lot, k);
+                let passed = pieces_after(lot, k);
                 PricedSupplies { delivery_fen: 0, ..agreed }.scaled(passed.min((*pieces_good).into()), passed)
             }
             _ => agreed,
@@ -74,7 +80,7 @@ impl State {
     }
 
     /// Takes an outside step out of a cancelled lot's charge, unless the pieces have left for it.
-    pub(super) fn refund_unused_step(&mut self, lot: &Booking, k: usize, work: &mut Work) {
+    pub(in crate::ledger::rules) fn refund_unused_step(&mut self, lot: &Booking, k: usize, work: &mut Work) {
         let fen = self.supplies_in_charge(lot, k).step_after_fen;
         if fen > 0 && lot.status == Status::Cancelled && !self.ask_has_left_for_step(lot.id, k as u32) {
             self.drop_step(lot.id, k, |priced| priced.step_after_fen = 0);

@@ -4,7 +4,7 @@ use super::*;
 
 impl State {
     /// Starts the time for the inspection when the parts are received.
-    pub(in crate::fulfilment) fn follow_acceptance(&self, t: &mut Traveller, lot: &Booking) {
+    pub(super) fn reconcile_acceptance(&self, t: &mut Traveller, lot: &Booking) {
         let delivery = t.last_sent(lot.id).filter(|leg| leg.to.is_buyer() && leg.cargo == Cargo::Parts);
         let (delivered_at, tracked) = (delivery.map_or(0, |leg| leg.received_at), t.lot_mut(lot.id));
         if delivered_at == 0 {
@@ -39,7 +39,7 @@ impl State {
     }
 
     /// Writes pieces off after an operation. The scrap rules charge that operation's member, so a different `payer` refunds it.
-    pub(in crate::fulfilment) fn write_off(
+    pub(super) fn write_off(
         &mut self,
         t: &mut Traveller,
         (id, operation): (BookingId, u32),
@@ -51,7 +51,7 @@ impl State {
             let income_fen = |state: &State| state.ledger.totals(&payee, state.open_month()).total_fen;
             let (before_fen, lot) = (income_fen(self), self.booking(&id)?.clone());
             self.settle_now(t.booking);
-            self.follow_pay(t, &lot);
+            self.post_basic_payouts(t, &lot);
             let fen = before_fen - income_fen(self);
             self.pay_out(&lot, Payout { kind: Kind::Compensation, operation, payer, payee, fen });
         }
@@ -66,17 +66,12 @@ impl State {
         t.lot_mut(id).accepted_at = self.now;
     }
 
-    pub(in crate::fulfilment) fn accept_parts(&self, t: &mut Traveller, id: BookingId) {
+    pub(super) fn accept_parts(&self, t: &mut Traveller, id: BookingId) {
         self.close_inspection(t, id);
         t.log(self.now, 0, msg!("event-parts-accepted", "The parts of {id} were accepted", id));
     }
 
-    pub(in crate::fulfilment) fn reject_parts(
-        &self,
-        t: &mut Traveller,
-        id: BookingId,
-        act: &Act,
-    ) -> Result<(), Refusal> {
+    pub(super) fn reject_parts(&self, t: &mut Traveller, id: BookingId, act: &Act) -> Result<(), Refusal> {
         let lot = self.booking(&id)?;
         within("pieces", act.pieces.into(), 1, good_pieces(lot).into())?;
         self.add_rejection(t, lot, act)?;
@@ -85,7 +80,7 @@ impl State {
     }
 
     /// Credits rejected pieces, and books the lots of `layout` in their place.
-    pub(in crate::fulfilment) fn make_good(
+    pub(super) fn make_good(
         &mut self,
         t: &mut Traveller,
         r: usize,

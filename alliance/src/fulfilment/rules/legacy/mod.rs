@@ -1,13 +1,16 @@
-//! The rules of format 17 that the fair rules replace. They apply to bookings without a dossier.
+//! The basic rules, for bookings without fair outcomes.
 //!
 //! Stored logs replay through this code, so nothing here may change what an entry does.
 
 mod invariants;
+mod passes;
 mod pay;
 mod quality;
+mod timeouts;
 mod transfers;
 
 pub(super) use invariants::check_custody;
+pub(super) use timeouts::BasicTimeout;
 
 use super::amendments::is_same_stock;
 use super::transfers::buyer_stop;

@@ -29,7 +29,7 @@ use std::sync::Arc;
 
 /// How much of a member's plan an entry outdates. Each level includes those before it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Impact {
+pub(super) enum Impact {
     Times,
     WorkingTime,
     /// Which orders and machines there are.
@@ -46,12 +46,12 @@ enum Push {
 }
 
 impl State {
-    pub(crate) fn follow_own_work(&mut self, command: &Command) -> Result<(), Refusal> {
+    pub(crate) fn reconcile_own_work(&mut self, command: &Command) -> Result<(), Refusal> {
         if self.own.books.is_empty() {
             return Ok(());
         }
         if let Some(edit) = command.own_edit() {
-            return self.follow_own_edit(edit);
+            return self.reconcile_own_edit(edit);
         }
 
         let push = push_of(command);
@@ -83,20 +83,20 @@ impl State {
             });
             let members = saved.filter_map(|m| self.member_with_breakdown(self.bookings().was(&m.booking)?));
             members.for_each(|member| raise(member, Impact::WorkingTime));
-            self.follow_dropped_overtime(moves, push, &mut impacts);
+            self.absorb_dropped_overtime(moves, push, &mut impacts);
         }
-        self.follow_impacts(impacts, push)?;
+        self.apply_impacts(impacts, push)?;
 
         if self.has(Feature::OwnPurchaseLinks) {
             for member in self.link_purchases() {
-                self.follow_events(&member, Impact::Everything);
+                self.retime_member(&member, Impact::Everything);
             }
         }
         Ok(())
     }
 
     /// Work that a repair leaves without its overtime ends later. That is a fact for a member whose own work cannot be pushed.
-    fn follow_dropped_overtime(
+    fn absorb_dropped_overtime(
         &mut self,
         moves: &[Move],
         push: Push,
@@ -139,22 +139,6 @@ impl State {
         saved
     }
 
-    /// Corrects what format 18 could leave: an assumed step that runs beside a reported one, and an order that the leader's
-    /// replan made late without an alert.
-    pub(crate) fn repair_own_plans(&mut self) {
-        let members: Vec<MemberId> = self.own.plans.values().map(|plan| plan.member.clone()).collect();
-
-        for member in &members {
-            let Some((book, plan)) = self.own_rows(member) else { continue };
-
-            if plan.has_overlap() {
-                self.follow_events(member, Impact::Everything);
-            } else if self.has_untold_lateness(&book, &plan.outlooks) {
-                self.follow_events(member, Impact::Times);
-            }
-        }
-    }
-
     /// The member whose breakdown has put a lot's promise at risk. Its own work gives way to save that promise.
     #[doc(hidden)]
     pub fn member_with_breakdown(&self, lot: &Booking) -> Option<&MemberId> {
@@ -166,13 +150,13 @@ impl State {
 
     /// A member's edit can move pool work to other members' machines. It has timed the member's own work, but the passes
     /// after it can change pool work again.
-    pub(super) fn follow_own_edit(&mut self, edit: &Edit) -> Result<(), Refusal> {
+    pub(super) fn reconcile_own_edit(&mut self, edit: &Edit) -> Result<(), Refusal> {
         let member = &edit.member;
         let mut impacts = self.machine_impacts();
         if impacts.remove(member).is_some() && self.is_own_work_delayed(member) {
             raise(&mut impacts, member, Impact::WorkingTime);
         }
-        self.follow_impacts(
+        self.apply_impacts(
             impacts,
             if edit.waits.is_empty() { Push::WithinReserves } else { Push::WithinDueDates },
         )
@@ -199,7 +183,7 @@ impl State {
         impacts
     }
 
-    fn follow_impacts(&mut self, mut impacts: BTreeMap<MemberId, Impact>, push: Push) -> Result<(), Refusal> {
+    fn apply_impacts(&mut self, mut impacts: BTreeMap<MemberId, Impact>, push: Push) -> Result<(), Refusal> {
         if push != Push::Unlimited {
             let pushed = impacts.iter().filter(|(_, impact)| **impact == Impact::Times);
             pushed.map(|(member, _)| member).try_for_each(|member| self.push_own_work(member, push))?;
@@ -215,7 +199,7 @@ impl State {
                 raise(&mut impacts, &plan.member, Impact::Everything);
             }
         }
-        impacts.iter().for_each(|(member, impact)| self.follow_events(member, *impact));
+        impacts.iter().for_each(|(member, impact)| self.retime_member(member, *impact));
         Ok(())
     }
 
@@ -280,7 +264,7 @@ impl State {
         Reach::from_machines(timing, book.machines.iter().map(|it| changed.contains(&it.id)).collect())
     }
 
-    fn follow_events(&mut self, member: &MemberId, impact: Impact) {
+    pub(super) fn retime_member(&mut self, member: &MemberId, impact: Impact) {
         let Some((mut book, mut plan)) = self.own_rows(member) else { return };
         plan.assume_progress(&book, self.now);
         if let Some(rows) = self.without_false_starts(&book, &plan) {
@@ -302,21 +286,21 @@ impl State {
         }
         let (before, broken_pins) = (plan.outlooks.clone(), count_broken_pins(&plan));
         // A machinist who reports a finish can start the next step at once.
-        let is_prompt = self.follows_floor() && book.sites.iter().any(|site| site.reports_progress);
+        let is_prompt = self.tracks_floor() && book.sites.iter().any(|site| site.reports_progress);
         let from = self.now + if is_prompt { 0 } else { self.policy.lead_s };
         self.retime(&book, &mut plan, Trigger::Events, from);
 
         // A repair of the queues may yet save late orders. So the next tick tells the member of them, and chooses overtime.
-        let was_put_off = self.follows_floor() && self.has_untold_lateness(&book, &before);
-        let awaits_repair = self.follows_floor()
+        let was_delayed = self.tracks_floor() && self.has_untold_lateness(&book, &before);
+        let awaits_repair = self.tracks_floor()
             && impact == Impact::Times
-            && !was_put_off
+            && !was_delayed
             && self.has_untold_lateness(&book, &plan.outlooks);
 
         if self.has_overtime()
             && !awaits_repair
             && (impact == Impact::Everything
-                || was_put_off
+                || was_delayed
                 || self.overtime_needs_review(&book, &plan, &before))
         {
             let is_disturbed = plan.outlooks.iter().zip(&before).any(|(new, old)| new.is_worse_than(old));
@@ -350,7 +334,7 @@ impl State {
                 station.into_iter().flat_map(|it| &it.line).take_while(|work| work.start < task.start);
             earlier.any(|work| work.phase == Phase::Running && task.start < work.end)
         };
-        if !self.follows_floor() || !plan.tasks.iter().any(is_false) {
+        if !self.tracks_floor() || !plan.tasks.iter().any(is_false) {
             return None;
         }
 
@@ -364,12 +348,12 @@ impl State {
             }
         }
         rows.retract_assumptions(self.now);
-        rows.follow_wholes(self.now);
+        rows.sync_sub_lots(self.now);
         rows.seat(&self.own_fleet(book), self.now);
         Some(rows)
     }
 
-    fn has_untold_lateness(&self, book: &Book, outlooks: &[Outlook]) -> bool {
+    pub(super) fn has_untold_lateness(&self, book: &Book, outlooks: &[Outlook]) -> bool {
         let mut orders = outlooks.iter().zip(&book.orders);
         orders.any(|(outlook, record)| {
             !outlook.is_known_late && outlook.ends_after(record.order.due.max(self.now))
@@ -442,7 +426,7 @@ impl State {
             .map(|booking| Arrival { booking, at: self.arrival_of(booking, plan) })
             .collect();
 
-        self.put_off_purchases(book, plan, &mut arrivals);
+        self.postpone_purchases(book, plan, &mut arrivals);
         arrivals
     }
 
@@ -493,8 +477,8 @@ fn ends_later(new: &Task, old: &Task) -> bool {
 }
 
 fn push_of(command: &Command) -> Push {
-    match command.way() {
-        Some(way) if way.times_queues => Push::WithinDueDates,
+    match command.plan_change() {
+        Some(change) if change.times_queues => Push::WithinDueDates,
         _ if is_choice(command.without_overtime()) => Push::WithinReserves,
         _ => Push::Unlimited,
     }

@@ -1,7 +1,7 @@
 //! The fulfilment tables of format 18.
 
-use super::dossier::Dossier;
 use super::fair_act::PolicyExtension;
+use super::outcome_record::OutcomeRecord;
 use crate::base::declare::tables;
 use crate::base::id::BookingId;
 use std::sync::Arc;
@@ -12,18 +12,18 @@ pub(super) const POLICY: u8 = 0;
 tables! {
     /// The tables as plain lists, for snapshots.
     #[derive(Clone, Debug, PartialEq, Eq, Default)]
-    pub struct DossierImage;
-    pub(crate) struct Dossiers {
-        /// Dossiers.
-        dossiers: Table<BookingId, Arc<Dossier>> = key(|row| row.booking),
+    pub struct OutcomeImage;
+    pub(crate) struct OutcomeTables {
+        /// OutcomeTables.
+        records: Table<BookingId, Arc<OutcomeRecord>> = key(|row| row.booking),
         /// The policy's extension, unless it is the default.
         policy: Table<u8, PolicyExtension> = single(POLICY),
     }
 }
 
-impl Dossiers {
-    /// Drops the dossier of a purged booking.
+impl OutcomeTables {
+    /// Drops the outcome record of a purged booking.
     pub(crate) fn purge(&mut self, id: &BookingId) {
-        self.dossiers.take(id);
+        self.records.take(id);
     }
 }

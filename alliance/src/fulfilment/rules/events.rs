@@ -1,0 +1,51 @@
+//! Applying an accepted event to the plan, the usage totals and the bill.
+
+use super::*;
+
+impl State {
+    /// Applies all that follows from an event, or nothing. `source` is what its reporter says of the count.
+    pub(super) fn apply_event(
+        &mut self,
+        plant: &PlantId,
+        event: &Event,
+        source: CountSource,
+    ) -> Result<(), Refusal> {
+        if self.station(&event.machine)?.machine.plant != *plant {
+            return Err(Refusal::unknown("machine_id", &event.machine));
+        }
+
+        // Most events move no work, and so need no copy of the state.
+        match event.what {
+            Happening::State(state) => self.set_machine_state(&event.machine, event.at, state),
+            Happening::Down { is_over: true, .. } => self.meter_outage(event),
+            _ => {
+                let before = self.clone();
+                if let Err(refusal) = self.record_event(&before, plant, event, source) {
+                    *self = before;
+                    return Err(refusal);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn record_event(
+        &mut self,
+        before: &State,
+        plant: &PlantId,
+        event: &Event,
+        source: CountSource,
+    ) -> Result<(), Refusal> {
+        if let Some([finish, scrap]) = self.without_a_piece(event) {
+            self.apply_event(plant, &finish, source)?;
+            return self.apply_event(plant, &scrap, source);
+        }
+
+        self.dispatch_event(before, plant, event)?;
+        self.count(before, event);
+        self.record_count_source(event, source);
+        self.meter(before, event);
+        self.note_pool_occupant(before, event);
+        Ok(())
+    }
+}
