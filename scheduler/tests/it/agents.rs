@@ -324,9 +324,9 @@ async fn a_node_that_leads_again_does_not_miss_whom_it_missed_before() {
     cancel(&kept).await.expect("the other may have heard the plant");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn events_are_applied_once_and_in_order() {
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     found_alliance(&cluster.operator(0)).await;
     let bo = cluster.client(0, "buyer:bo");
     let mut wanted = order(vec![operation("a", 60)]);
@@ -474,9 +474,9 @@ async fn a_plant_hears_of_its_work_at_once() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_plant_is_told_how_many_pieces_come_to_it_and_what_its_machines_draw() {
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     found_alliance(&cluster.operator(0)).await;
     let mut wanted = order(vec![operation("a", 3), operation("b", 3)]);
     (wanted.quantity, wanted.excluded_plants) = (20, vec!["p-2".into()]);

@@ -102,9 +102,9 @@ async fn standing_offers_roll_on_after_failover_and_long_downtime() {
     assert_eq!(quote.options[0].completes_at_s, local(holiday + 1, 11));
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn an_import_reports_every_refused_row_and_takes_a_thousand_good_ones() {
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     plants(&cluster).await;
     let (acme, beta) = (cluster.client(0, "member:acme"), cluster.client(0, "member:beta"));
     let rows = vec![mill("NO ID", ""), mill("m", ""), v1::Machine { axes: 99, ..mill("n", "") }];
@@ -140,9 +140,9 @@ async fn an_import_reports_every_refused_row_and_takes_a_thousand_good_ones() {
     assert_eq!(offers(&acme).await.unwrap()[0].id, "machining-centre-0/imported");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_quote_uses_the_time_that_needs_no_notice() {
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     plants(&cluster).await;
     let mut capacity = cluster.operator(0).capacity();
     capacity.put_machine(put_machine(mill("m", "p-1"))).await.unwrap();

@@ -5,7 +5,7 @@ use millpool_proto::v1;
 use tonic::Code;
 
 async fn alliance(nodes: usize) -> Cluster {
-    let cluster = Cluster::with(nodes, &[]).await;
+    let cluster = Cluster::simulated(nodes).await;
     found_alliance(&cluster.operator(0)).await;
     cluster
 }
@@ -23,7 +23,7 @@ async fn lend(client: &Client, id: &str, class_name: &str, material: &str) -> v1
     stored.unwrap()
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn names_resolve_and_unknown_ones_get_suggestions() {
     let cluster = alliance(1).await;
     let (operator, bo) = (cluster.operator(0), cluster.client(0, "buyer:bo"));
@@ -57,7 +57,7 @@ async fn names_resolve_and_unknown_ones_get_suggestions() {
     assert!(refusal.message().contains("did you mean \"steel\""), "{refusal:?}");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn an_edit_through_any_node_changes_the_next_booking() {
     let cluster = alliance(3).await;
     let bo = cluster.client(0, "buyer:bo");

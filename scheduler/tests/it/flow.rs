@@ -144,9 +144,9 @@ async fn a_buyer_quotes_holds_confirms_follows_and_cancels() {
 }
 
 /// The revisions in answers are those of the log, so that they can be sent back as `expected_revision`.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn what_was_stored_can_be_changed_with_the_revision_that_the_answer_named() {
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     let op = cluster.operator(0);
     let mut member = op.capacity().put_member(put_member("acme")).await.unwrap().into_inner().member.unwrap();
     for name in ["Acme & Co", "Acme & Sons"] {
@@ -230,9 +230,9 @@ async fn what_is_held_at_a_plant_that_fell_silent_is_confirmed_elsewhere_or_once
 }
 
 /// As `millpool offers except` does it: another offer lends the rest before the first is withdrawn.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn time_is_taken_back_from_what_is_lent_and_only_its_work_is_disturbed() {
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     let operator = cluster.operator(0);
     found_alliance(&operator).await;
     let bo = cluster.client(0, "buyer:bo");
@@ -267,9 +267,9 @@ fn nights() -> v1::Offer {
 }
 
 /// Shifts are lent by the plant's clock, and are worked out once.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_plant_keeps_its_time_zone_while_shifts_are_lent_there() {
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     let operator = cluster.operator(0);
     found_alliance(&operator).await;
     let mut capacity = operator.capacity();
@@ -294,9 +294,9 @@ async fn a_plant_keeps_its_time_zone_while_shifts_are_lent_there() {
     assert!(refused.accepted.contains("while offer nights"), "{refused:?}");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_repeated_request_has_its_first_answer_though_it_would_be_refused_now() {
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     let operator = cluster.operator(0);
     found_alliance(&operator).await;
     let mut capacity = operator.capacity();
@@ -327,9 +327,9 @@ async fn who_may_not_call_is_refused_before_his_message_is_read() {
 }
 
 /// From one booking to the next, the pool's figures would tell what that one costs.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_member_is_not_told_the_pools_figures() {
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     found_alliance(&cluster.operator(0)).await;
     for (who, is_told) in
         [("operator:op", true), ("auditor:au", true), ("member:acme", false), ("buyer:bo", false)]
@@ -408,9 +408,9 @@ async fn followers_pass_writes_on_read_what_was_written_and_let_watchers_go_on()
 }
 
 /// What can be had as things are is no gain of giving something up, also where a booking stands elsewhere.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn only_what_would_help_is_said_to() {
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     let operator = cluster.operator(0);
     found_alliance(&operator).await;
     // Half as dear, and not before three days have gone by.
@@ -435,9 +435,9 @@ async fn only_what_would_help_is_said_to() {
     assert_eq!(helps(of_order(elsewhere)).await, ["excluded_plants"]);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn what_was_quoted_for_nothing_is_not_booked_at_a_price() {
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     let operator = cluster.operator(0);
     found_alliance(&operator).await;
     let free = v1::Machine { rate_fen_per_hour: 0, setup_rate_fen_per_hour: 0, ..mill("mill-4", "p-1") };
@@ -575,9 +575,9 @@ async fn any_node_quotes_from_what_it_knows() {
 
 /// Who repeats a request because he does not know what came of it, and is refused, can rely on that: the first try may arrive
 /// when it would be granted.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn what_was_refused_to_one_in_doubt_is_not_done_later() {
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     let operator = cluster.operator(0);
     found_alliance(&operator).await;
     let late =

@@ -1,4 +1,4 @@
-//! What machines did with their time, through the shipped coordinators: counted from reports, shown to whom it concerns,
+//! What machines did with their time: counted from reports, shown to whom it concerns,
 //! and not forgotten by a restart.
 
 use crate::agents::{Agent, event, finished, started};
@@ -17,9 +17,9 @@ fn by(group: IndicatorGroup, grain: IndicatorGrain) -> v1::GetIndicatorsRequest 
     v1::GetIndicatorsRequest { group: group.into(), grain: grain.into(), ..Default::default() }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn machines_time_is_counted_shown_to_whom_it_concerns_and_kept() {
-    let mut cluster = Cluster::start(1).await;
+    let mut cluster = Cluster::simulated(1).await;
     cluster.leader().await;
     let operator = cluster.operator(0);
     // Keep the whole test within one reporting day.

@@ -22,7 +22,7 @@ struct Shop {
 
 impl Shop {
     async fn with(mills: usize, hours: &[(i64, i64)], edit: impl Fn(&mut v1::Machine)) -> Shop {
-        Shop::on(Cluster::start(1).await, mills, hours, edit).await
+        Shop::on(Cluster::simulated(1).await, mills, hours, edit).await
     }
 
     async fn on(
@@ -128,7 +128,7 @@ fn price(booking: &v1::Booking) -> v1::Price {
     booking.promise.as_ref().unwrap().price.unwrap()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn each_pause_rule_gives_its_own_date_or_names_the_cause() {
     let shop = Shop::with(1, &LUNCH_BREAK, |_| {}).await;
     let five_hours =
@@ -152,7 +152,7 @@ async fn each_pause_rule_gives_its_own_date_or_names_the_cause() {
     assert!(too_much.message().contains("more than 9 d 8 h of open time"), "{too_much}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn real_routes_have_their_dates_and_prices() {
     let shop =
         Shop::with(1, &[(8, 20)], |m| (m.setup_rate_fen_per_hour, m.setup_families) = (10_000, vec![])).await;
@@ -181,7 +181,7 @@ async fn real_routes_have_their_dates_and_prices() {
     assert!(reasons[0].contains("7 d 9 h after its due date"), "{reasons:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_large_lot_is_one_booking_of_the_fewest_sub_lots_that_meet_the_date() {
     let shop = Shop::with(6, &ONE_SHIFT, |_| {}).await;
     let large =
@@ -233,7 +233,7 @@ async fn a_large_lot_is_one_booking_of_the_fewest_sub_lots_that_meet_the_date() 
     assert_eq!(watch.message().await.unwrap().unwrap().bookings, [cancelled]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn sub_lots_are_unequal_where_free_time_is() {
     let shop = Shop::with(2, &ONE_SHIFT, |_| {}).await;
     let fixed = shop.lot(120, 3);
@@ -244,7 +244,7 @@ async fn sub_lots_are_unequal_where_free_time_is() {
     assert!(booked.completes_at_s <= wanted.due_s);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_rush_order_moves_a_chain_of_other_work_within_its_promises() {
     let shop = Shop::with(1, &ONE_SHIFT, |_| {}).await;
     // Five full days, each of which can wait for one day and no longer.
@@ -273,7 +273,7 @@ async fn a_rush_order_moves_a_chain_of_other_work_within_its_promises() {
     assert_eq!(shop.list().await, after, "a refusal moves nothing");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn quote_and_book_agree_on_the_promise_or_say_why_not() {
     let shop = Shop::with(1, &ONE_SHIFT, |_| {}).await;
     let option = shop.quote(shop.lot(5, 9)).await.unwrap().options.remove(0);
@@ -286,7 +286,7 @@ async fn quote_and_book_agree_on_the_promise_or_say_why_not() {
     assert_eq!(response.booking.unwrap().promise.unwrap().by_s, option.flexible_promised_by_s);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_amendment_is_previewed_and_then_applied_whole_or_not_at_all() {
     let shop = Shop::with(3, &ONE_SHIFT, |_| {}).await;
     let first = shop.buyer.book(shop.lot(40, 2)).await;
@@ -321,7 +321,7 @@ async fn an_amendment_is_previewed_and_then_applied_whole_or_not_at_all() {
     assert_eq!(shop.plan().await.entries.len(), 2, "the other sub-lots are gone");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_changeover_left_by_a_cancelled_lot_is_in_the_plan() {
     let shop =
         Shop::with(1, &ONE_SHIFT, |m| (m.initial_family, m.changeover_default_s) = ("b".into(), 3600)).await;

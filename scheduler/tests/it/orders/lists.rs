@@ -107,7 +107,7 @@ fn assert_booked_as_previewed(preview: &[v1::OrderListRow], rows: &[v1::OrderLis
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_full_list_is_booked_on_time_as_previewed_and_once() {
-    let shop = Shop::with(1, &ONE_SHIFT, |_| {}).await;
+    let shop = Shop::on(Cluster::start(1).await, 1, &ONE_SHIFT, |_| {}).await;
     let mut orders = orders(&shop, 41, 8);
     orders[0].order.as_mut().unwrap().quantity = 0;
     let mut list = List::planned(&shop.buyer, "first", &orders).await;
@@ -162,7 +162,7 @@ async fn a_new_leader_finishes_a_list_without_its_client() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn single_bookings_go_on_beside_a_list() {
-    let shop = Shop::with(2, &ONE_SHIFT, |_| {}).await;
+    let shop = Shop::on(Cluster::start(1).await, 2, &ONE_SHIFT, |_| {}).await;
     let other = shop.cluster.client(0, "buyer:other");
     let mut list = List::planned(&shop.buyer, "list", &orders(&shop, 200, 16)).await;
     let preview = list.rows().await;
@@ -178,7 +178,7 @@ async fn single_bookings_go_on_beside_a_list() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_list_that_is_cancelled_before_it_is_booked_books_nothing() {
-    let shop = Shop::with(4, &ONE_SHIFT, |_| {}).await;
+    let shop = Shop::on(Cluster::start(1).await, 4, &ONE_SHIFT, |_| {}).await;
     let orders = orders(&shop, 600, 30);
     let mut early = List::of(&shop.buyer, "early");
     early.start(&orders).await.unwrap();
@@ -188,7 +188,7 @@ async fn a_list_that_is_cancelled_before_it_is_booked_books_nothing() {
 
 #[tokio::test(start_paused = true)]
 async fn a_cancelled_list_stays_stopped_and_a_new_one_books_the_rest() {
-    let mut shop = Shop::on(Cluster::simulated(1).await, 4, &ONE_SHIFT, |_| {}).await;
+    let mut shop = Shop::with(4, &ONE_SHIFT, |_| {}).await;
     let orders = orders(&shop, 600, 30);
     let mut list = List::planned(&shop.buyer, "list", &orders).await;
     list.book_some().await;
@@ -207,7 +207,7 @@ async fn a_cancelled_list_stays_stopped_and_a_new_one_books_the_rest() {
     assert_eq!((rest.reaches(Booked).await.on_time, bookings(&shop.buyer).await), (600, 600));
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn lists_are_private_and_limited() {
     let shop = Shop::with(1, &ONE_SHIFT, |_| {}).await;
     let many = orders(&shop, 5001, 5001);
@@ -231,7 +231,7 @@ async fn lists_are_private_and_limited() {
     assert_eq!(Vec::from_iter(kept.iter().map(|list| &list.id)), ["d", "c", "b", "a"]);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_single_booking_moves_other_work_to_be_promised_on_time() {
     let shop = Shop::with(1, &ONE_SHIFT, |_| {}).await;
     shop.book(booking(shop.lot(30, 20))).await.unwrap();
@@ -242,9 +242,9 @@ async fn a_single_booking_moves_other_work_to_be_promised_on_time() {
     assert_eq!(booked.promise.unwrap().by_s, order.due_s);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_mapping_belongs_to_one_company_and_kind() {
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     let service = |token: &str| ImportMappingServiceClient::new(cluster.client(0, token).line());
     let put = async |token: &str, company: &str, json: &str| {
         let request = v1::PutImportMappingRequest {
