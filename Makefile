@@ -42,9 +42,11 @@ bins-dev bins-release: bins-%: setup
 	$(say) "Building with the $* profile"
 	@$(CARGO) build --profile $* --locked --workspace --bins
 
-demo: setup ## An alliance of 23 members in an ordinary week, with the web app; runs until Ctrl-C, or SECONDS=90 [ORDERS=720] [SEED=1] [DEMO=--stress]
+demo-bins: setup
 	$(say) "Building the coordinator, the agent, the CLI, the solver and the load generator"
 	@$(CARGO) build $(WORKSPACE) --bin millpool $(addprefix --bin millpool-,scheduler node-agent demo solve load)
+
+demo: demo-bins ## An alliance of 23 members in an ordinary week, with the web app; runs until Ctrl-C, or SECONDS=90 [ORDERS=720] [SEED=1] [DEMO=--stress]
 	$(say) "Demo$(if $(SECONDS), for $(SECONDS) seconds)"
 	@$(TEST_BIN)/millpool-demo $(if $(SECONDS),--seconds $(SECONDS)) $(if $(ORDERS),--orders $(ORDERS)) \
 		$(if $(SEED),--seed $(SEED)) $(DEMO)
@@ -65,7 +67,7 @@ web-setup: web-client
 	@deploy/setup browser
 
 # Generated before Cargo runs, which would otherwise see new sources and embed the web app a second time.
-demo clippy doctest semver bins-dev bins-release: $(if $(filter skip,$(MILLPOOL_WEB)),,web-client)
+demo-bins clippy doctest semver bins-dev bins-release: $(if $(filter skip,$(MILLPOOL_WEB)),,web-client)
 web-client: setup
 	@$(NPM) run --silent generate
 
@@ -131,10 +133,11 @@ doctest:
 		echo "$$output" | grep '^test result: ok. [1-9]' || { echo "no example was tested"; exit 1; }
 
 e2e: ## All browser tests, in Chromium against real coordinators; SHOTS=DIR saves screenshots
+e2e-first: ## Only the journey from an empty server to a finished order
 e2e-main: ## Only the main journeys
 e2e-rest: ## Only the other journeys
 e2e-screens: ## Only the accessibility and layout audits
-e2e e2e-main e2e-rest e2e-screens: bins-$(TEST_PROFILE) web-setup
+e2e e2e-first e2e-main e2e-rest e2e-screens: demo-bins web-setup
 	$(say) "Browser tests: $@"
 	@export MILLPOOL_BIN=$(TEST_BIN); $(NPM) run --silent $(subst -,:,$@)
 

@@ -13,6 +13,7 @@ function findBrowser(): string | undefined {
 
 // A tag in the title divides the specs, so each of their tests is in exactly one tier.
 const SPECS = { testDir: 'e2e', testMatch: '*.spec.ts' };
+const FIRST_TAG = /@first\b/;
 const MAIN_TAG = /@main\b/;
 
 export default defineConfig({
@@ -22,8 +23,9 @@ export default defineConfig({
   forbidOnly: true,
   reporter: 'list',
   projects: [
+    { name: 'first', ...SPECS, grep: FIRST_TAG },
     { name: 'main', ...SPECS, grep: MAIN_TAG },
-    { name: 'rest', ...SPECS, grepInvert: MAIN_TAG },
+    { name: 'rest', ...SPECS, grepInvert: [FIRST_TAG, MAIN_TAG] },
     { name: 'screens', testDir: 'e2e/screens', testMatch: '*.audit.ts', fullyParallel: true },
     { name: 'bench', testDir: 'e2e', testMatch: '*.bench.ts', workers: 1 },
   ],

@@ -24,7 +24,7 @@ async function choosePassword(page: Page, submit: string) {
   await button(page, submit).click();
 }
 
-test('an empty server becomes an alliance that finishes an order @main', async ({ page: operator, newPage }) => {
+test('an empty server becomes an alliance that finishes an order @first', async ({ page: operator, newPage }) => {
   const [planner, buyer] = [await newPage(), await newPage()];
 
   await test.step('the operator sets up the server', async () => {

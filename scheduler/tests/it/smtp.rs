@@ -54,7 +54,7 @@ impl Smtp {
             .arg(folder.path().join("mail"))
             .kill_on_drop(true)
             .spawn()
-            .expect("aiosmtpd, which `make test` installs");
+            .expect("aiosmtpd, which `make test-setup` installs");
         eventually("the SMTP server", async || std::net::TcpStream::connect(address).ok()).await;
         Smtp { settings: folder.path().join("smtp.toml").to_str().unwrap().to_owned(), _server, folder }
     }
