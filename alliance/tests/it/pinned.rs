@@ -22,7 +22,7 @@ use millpool_alliance::ledger::Account;
 use millpool_alliance::ledger::vat::PutVatProfile;
 use millpool_alliance::order::{Objective, Order};
 use millpool_alliance::overtime::OvertimeTerms;
-use millpool_alliance::own::{Link, MachineSettings, OwnChange, OwnOrder, OwnStep, Priority};
+use millpool_alliance::own::{Link, MachineSettings, OwnChange, OwnOrder, OwnStep, Priority, Tool};
 use millpool_alliance::refusal::Reason;
 use millpool_alliance::registry::{
     GridFactor, Machine, MachineClass, Member, Plant, Policy, Role, TransportTariff,
@@ -33,11 +33,13 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The formats whose rules can no longer change.
-const RELEASED: [Format; 6] = [UNTOLD, Format::V14, Format::V15, Format::V16, Format::V17, Format::V18];
+const RELEASED: [Format; 7] =
+    [UNTOLD, Format::V14, Format::V15, Format::V16, Format::V17, Format::V18, Format::V19];
 const BEFORE_16: &[Format] = RELEASED.split_at(3).0;
 const SINCE_16: &[Format] = RELEASED.split_at(3).1;
 const SINCE_17: &[Format] = RELEASED.split_at(4).1;
 const SINCE_18: &[Format] = RELEASED.split_at(5).1;
+const SINCE_19: &[Format] = RELEASED.split_at(6).1;
 
 #[test]
 fn every_format_before_the_newest_is_pinned() {
@@ -167,9 +169,6 @@ fn the_constants_of_format_17_never_change() {
         "base/stored_text.rs" { SIZE_MAX = 2048 }
         "documents/mod.rs" { DOCUMENT_BYTES_MAX = 200 << 10 }
         "documents/rules.rs" { DOCUMENTS_MAX = 4096, PART_MAX = 127 }
-        "fulfilment/feed.rs" {
-            COMPANY_ITEMS_MAX = 10_000, ITEMS_MAX = 100_000, KEPT_S = 30 * 86_400, DROPPED_MAX = 8,
-        }
         "fulfilment/rules/acts.rs" {
             TEXT_LENGTH_MAX = 500, FILES_MAX = 6, MESSAGES_MAX = 100, MESSAGE_BYTES_MAX = 16 << 20,
         }
@@ -249,7 +248,7 @@ fn the_constants_of_format_18_never_change() {
         "base/id.rs" { OWN_BIT = 1 << 63, OWN_LOT = u8::MAX }
         "documents/rules.rs" { QUOTATIONS_MAX = 20_000 }
         "fulfilment/company.rs" { FEISHU_PATH = "/open-apis/bot/v2/hook/" }
-        "fulfilment/outcome_record.rs" { POLICY = 0 }
+        "fulfilment/outcome_tables.rs" { POLICY = 0 }
         "fulfilment/rules/fair/inspection.rs" { ROUNDING_FEN = 99 }
         "fulfilment/rules/fair/journal.rs" { MOVEMENTS_MAX = 400 }
         "fulfilment/waypoint.rs" { OFF_ACCOUNT = u32::MAX }
@@ -304,6 +303,24 @@ fn the_constants_of_format_18_never_change() {
             RATES_MAX = 200, UNIT_MAX_FEN = 10_000_000, MINIMUM_MAX_FEN = 100_000_000, LEAD_MAX_DAYS = 90,
         }
         "supplies/types.rs" { SUPPLY_MAX_FEN = 100_000_000_000 }
+    }
+}
+
+#[test]
+fn the_constants_of_format_19_never_change() {
+    defined! {
+        "fulfilment/feed.rs" {
+            COMPANY_ITEMS_MAX = 10_000, ITEMS_MAX = 100_000, KEPT_S = 30 * 86_400, DROPPED_MAX = 8,
+        }
+        "fulfilment/rules/fair/party_claims.rs" { CLAIMS_MAX = 3 }
+        "orders/agreement/fixed.rs" { LOT_MAX_FEN = 100_000_000_000 }
+        "shopfloor/expected_end.rs" { DRIFT_S = 600, STAYS_ON_S = 3600 }
+        "shopfloor/pace.rs" {
+            OVERDUE_S = 600, EXTENSION_MIN_S = 1800, EXTENSION_MAX_S = 4 * 3600, TRUSTED_PERCENT = 40,
+            IMPLAUSIBLE_FACTOR = 5, PLAUSIBLE_S = 8 * 3600,
+        }
+        "shopfloor/reports/aftermath.rs" { STEPS_MAX = 200, REPAIRED_WITHIN_S = 120, DELAY_MIN_S = 900 }
+        "shopfloor/reports/refusals.rs" { UNACKNOWLEDGED_MAX = 1024 }
     }
 }
 
@@ -727,13 +744,13 @@ fn released_formats_accept_the_same_price_lists() {
     );
 }
 
-fn check_own<T: Clone>(valid: T, change: impl Fn(T) -> OwnChange, bounds: &[Bound<T>]) {
+fn check_own<T: Clone>(formats: &[Format], valid: T, change: impl Fn(T) -> OwnChange, bounds: &[Bound<T>]) {
     let state = Alliance::mills(&["m1"]).state;
     let command = |value| {
         let edit = state.own_edit(&MemberId::trusted("ya"), change(value)).unwrap();
         Command::carrying(Extension::OwnEdit(edit.into()))
     };
-    check_as(&Caller { role: Role::Member, ..buyer("ya") }, SINCE_18, valid, command, bounds);
+    check_as(&Caller { role: Role::Member, ..buyer("ya") }, formats, valid, command, bounds);
 }
 
 #[test]
@@ -747,6 +764,7 @@ fn released_formats_accept_the_same_own_orders() {
 
     let steps = vec![OwnStep::on(&["m1"], 60, 1)];
     check_own::<OwnOrder>(
+        SINCE_18,
         OwnOrder::new("w1", PlantId::trusted("ya-1"), 1, MONDAY + DAY, steps),
         |order| OwnChange { orders: vec![order.into()], ..Default::default() },
         &[
@@ -769,6 +787,27 @@ fn released_formats_accept_the_same_own_orders() {
 }
 
 #[test]
+fn released_formats_accept_the_same_constraints_on_own_work() {
+    let plant = PlantId::trusted("ya-1");
+    check_own::<OwnOrder>(
+        SINCE_19,
+        OwnOrder::new("w1", plant.clone(), 1, MONDAY + DAY, vec![OwnStep::on(&["m1"], 60, 1)]),
+        |order| OwnChange { orders: vec![order.into()], ..Default::default() },
+        &[
+            ("setup_family", 0, 200, |o, n| o.steps[0].setup_family = letters(n)),
+            ("machines_max", 0, 16, |o, n| o.steps[0].machines_max = n as _),
+            ("number", 0, 20, |o, n| o.steps[0].number = letters(n)),
+        ],
+    );
+    check_own::<Tool>(
+        SINCE_19,
+        Tool { plant, name: "vice".into(), units: 1, shifts: Vec::new(), remove: false },
+        |tool| OwnChange { tools: vec![tool], ..Default::default() },
+        &[("name", 1, 100, |t, n| t.name = letters(n)), ("units", 0, 1000, |t, n| t.units = n as u32)],
+    );
+}
+
+#[test]
 fn released_formats_accept_the_same_own_machines() {
     let settings = MachineSettings {
         id: None,
@@ -778,6 +817,7 @@ fn released_formats_accept_the_same_own_machines() {
         shifts: Vec::new(),
     };
     check_own::<MachineSettings>(
+        SINCE_18,
         settings,
         |settings| OwnChange { machines: vec![settings], ..Default::default() },
         &[
@@ -808,7 +848,11 @@ fn released_formats_accept_the_same_shipment_details() {
 #[test]
 fn released_formats_accept_the_same_names_in_own_orders() {
     let source = without_spaces(include_str!("../../src/own/order.rs"));
-    for check in ["&choice.name, 1, 100)", "if link.booking.is_some() { (0, 0) } else { (1, 100) }"] {
+    for check in [
+        "&choice.name, 1, 100)",
+        "&need.resource, 1, 100)",
+        "if link.booking.is_some() { (0, 0) } else { (1, 100) }",
+    ] {
         assert!(source.contains(&without_spaces(check)), "{check}");
     }
 }

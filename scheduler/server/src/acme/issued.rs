@@ -100,3 +100,36 @@ impl Store {
         sync_name(&path).and_then(|()| sync_name(&self.folder))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The layout of release 0.3.0. Never edit it.
+    const RELEASED_BACKOFF: &str = concat!(
+        "# pool.example from https://ca.example/dir\n",
+        r#"{"failures":2,"failed_at":1000,"jitter_permille":125,"retry_after_s":900,"#,
+        r#""validation_error":"port closed","other_error":"too many"}"#,
+    );
+
+    #[test]
+    fn a_released_backoff_file_is_read_whole() {
+        let settings = AcmeSettings {
+            name: "pool.example".into(),
+            web_url: "https://pool.example".into(),
+            directory: "https://ca.example/dir".into(),
+            ca: None,
+            key_file: PathBuf::new(),
+            listen: ([127, 0, 0, 1], 0).into(),
+        };
+        let data_dir = tempfile::tempdir().unwrap();
+        std::fs::create_dir(data_dir.path().join("acme")).unwrap();
+        std::fs::write(data_dir.path().join("acme/backoff"), RELEASED_BACKOFF).unwrap();
+
+        let mut expected = Backoff::default().after_failure(0, 0).after_failure(1000, 125);
+        expected.retry_after_s = 900;
+        expected.validation_error = Some("port closed".into());
+        expected.other_error = Some("too many".into());
+        assert_eq!(Store::new(&settings, data_dir.path()).read_backoff(), expected);
+    }
+}

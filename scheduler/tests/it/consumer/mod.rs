@@ -8,6 +8,9 @@ mod release_20c6791;
 mod release_297c7f1;
 #[rustfmt::skip]
 #[allow(warnings, reason = "the file is frozen")]
+mod release_3c73d27;
+#[rustfmt::skip]
+#[allow(warnings, reason = "the file is frozen")]
 mod release_e031379;
 
 use crate::harness::*;
@@ -26,6 +29,23 @@ async fn the_client_books_reads_a_refusal_and_plans_own_work() {
 
     let member = program::connect(&format!("127.0.0.1:{}", cluster.ports(0).0), "member:acme", None).unwrap();
     assert_eq!(release_e031379::plan_own_order(&member, "p-1", due_s).await.unwrap(), ["w000001"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_client_saves_a_purchase_and_follows_the_feed() {
+    let cluster = Cluster::simulated(1).await;
+    found_alliance(&cluster.operator(0)).await;
+    let client = cluster.client(0, "buyer:bo").library();
+
+    let booking = program::book(&client, 3, now_s() + 86_400).await.unwrap();
+    assert_eq!(release_3c73d27::first_event(&client).await.unwrap(), (booking.id, true));
+    assert_eq!(release_3c73d27::save_and_read_purchase(&client, &[5, 8]).await.unwrap(), [5, 8]);
+}
+
+#[test]
+fn the_solver_catches_up_with_the_cheaper_remedy() {
+    assert_eq!(release_3c73d27::cheapest_remedy(300, 500), Ok((300, vec![0], vec![])));
+    assert_eq!(release_3c73d27::cheapest_remedy(700, 500), Ok((500, vec![], vec![0])));
 }
 
 #[test]

@@ -1,9 +1,8 @@
 //! Data of release 0.2.0: own orders, import layouts, disagreements, overtime, supplies, quotations, VAT and holidays.
 
-use super::{Site, difference, gunzip, output, words};
+use super::listing::{assert_listing, call, column, restore, serve};
+use super::{Site, difference, words};
 use serde_json::{Value, json};
-use std::io::{Read as _, Write as _};
-use std::net::TcpStream;
 
 const RECORDED_AT_MS: i64 = 1_797_828_787_000;
 
@@ -12,36 +11,6 @@ fn site(archive: &str) -> Site {
     site.unpack(archive);
     site.unpack("format-18/kept.tgz");
     site
-}
-
-fn serve(site: &mut Site, cluster: &str) {
-    let flags = format!("--cluster-id {cluster} --silent-after-s 86400 --web-listen {}", site.addresses[3]);
-    site.start(site.scheduler(&words(&flags)));
-    site.wait_until_none(|| site.listing().err());
-}
-
-/// Calls an RPC over HTTP, whose JSON the recorded listing has.
-fn call(site: &Site, token: &str, rpc: &str, request: &Value) -> Value {
-    let address = &site.addresses[3];
-    let body = request.to_string();
-    let head = format!(
-        "POST /millpool.v1.{rpc} HTTP/1.0\r\nhost: {address}\r\nauthorization: Bearer {token}\r\n\
-         content-type: application/json\r\ncontent-length: {}\r\n\r\n",
-        body.len()
-    );
-
-    let mut stream = TcpStream::connect(address).unwrap();
-    stream.write_all((head + &body).as_bytes()).unwrap();
-    let mut response = String::new();
-    stream.read_to_string(&mut response).unwrap();
-
-    assert_eq!(words(&response)[1], "200", "{rpc}: {response}");
-    serde_json::from_str(response.split_once("\r\n\r\n").unwrap().1).unwrap()
-}
-
-/// One field of each item.
-fn column(items: &Value, field: &str) -> Value {
-    items.as_array().unwrap().iter().map(|item| item[field].clone()).collect()
 }
 
 /// The own orders that `recorded` lists, in its shape.
@@ -129,14 +98,10 @@ fn current(site: &Site, part: &str, recorded: &Value) -> Value {
 }
 
 fn assert_whole(site: &Site) {
-    let recorded: Value = serde_json::from_slice(&gunzip("format-18/expected.json.gz")).unwrap();
-    for (part, old) in ["passing", "lasting"].iter().flat_map(|kind| recorded[kind].as_object().unwrap()) {
-        assert_eq!(difference(old, &current(site, part, old)), None, "{part}");
-    }
+    assert_listing(site, "format-18/expected.json.gz", current);
 
-    let read = |file: &str| std::fs::read(site.folder.path().join(file)).unwrap();
     site.run_as("buyer:bolt", "drawings get b000001 --output bolt").unwrap();
-    assert_eq!(read("bolt/bolt.dwg"), read("kept/bolt.dwg"));
+    assert_eq!(site.bytes("bolt/bolt.dwg"), site.bytes("kept/bolt.dwg"));
 
     for line in ["verify kept/works-statement.json", "export new.json --month 2026-12", "verify new.json"] {
         site.run_as("member:works", &format!("audit {line} --checkpoint kept/works-checkpoint.txt")).unwrap();
@@ -146,8 +111,7 @@ fn assert_whole(site: &Site) {
 #[test]
 fn a_backup_is_restored_whole_and_its_layout_reads_the_next_export() {
     let mut site = site("format-18/backup.tgz");
-    output(&mut site.scheduler(&words("restore pool.backup --reason test --cluster-id restored"))).unwrap();
-    serve(&mut site, "restored");
+    restore(&mut site);
     assert_whole(&site);
 
     let export = site.folder.path().join("kept/works.csv");
@@ -167,14 +131,9 @@ fn a_killed_coordinator_opens_and_its_agent_reports_to_the_cached_address() {
     assert_whole(&site);
 
     // The agent is configured with the metrics port, so only its cache leads to the coordinator.
-    let replace = |file: &str, old: &str, new: &str| {
-        let path = site.folder.path().join(file);
-        let text = std::fs::read_to_string(&path).unwrap();
-        std::fs::write(path, text.replacen(old, new, 1)).unwrap();
-    };
-    replace("agent.toml", "127.0.0.1:21110", &site.addresses[2]);
-    replace("agent/yard/coordinators.json", "127.0.0.1:22430", &site.addresses[2]);
-    replace("agent/yard/coordinators.json", "127.0.0.1:22430", &site.addresses[0]);
+    site.replace("agent.toml", "127.0.0.1:21110", &site.addresses[2]);
+    site.replace("agent/yard/coordinators.json", "127.0.0.1:22430", &site.addresses[2]);
+    site.replace("agent/yard/coordinators.json", "127.0.0.1:22430", &site.addresses[0]);
     site.start_agent();
 
     site.wait_until_none(|| {

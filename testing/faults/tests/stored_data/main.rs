@@ -7,6 +7,8 @@
 mod format_16;
 mod format_17;
 mod format_18;
+mod format_19;
+mod listing;
 
 use millpool_demo::clock::wall_ms;
 use millpool_demo::ports::free_ports;
@@ -122,6 +124,16 @@ impl Site {
         let mut tar = Command::new("tar");
         output(tar.args(["--no-same-owner", "-xzf"]).arg(fixture(name)).current_dir(self.folder.path()))
             .unwrap();
+    }
+
+    fn bytes(&self, file: &str) -> Vec<u8> {
+        std::fs::read(self.folder.path().join(file)).unwrap()
+    }
+
+    /// Replaces the first `old` in a file.
+    fn replace(&self, file: &str, old: &str, new: &str) {
+        let text = String::from_utf8(self.bytes(file)).unwrap();
+        std::fs::write(self.folder.path().join(file), text.replacen(old, new, 1)).unwrap();
     }
 
     fn cli(&self, words: &[&str]) -> Command {
