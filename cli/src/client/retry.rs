@@ -23,6 +23,10 @@ pub(super) const LEFT_FOR_EACH: Duration = Duration::from_secs(1);
 /// Says that an earlier attempt may still be on its way: a refusal is to stand then.
 const IN_DOUBT: &str = "millpool-in-doubt";
 
+/// How tonic describes a response that ends early. hyper hides a GOAWAY or reset with `NO_ERROR`
+/// once a response has begun, so these statuses have no source.
+const TRUNCATED: [&str; 2] = ["protocol error: missing grpc-status", "Unexpected EOF decoding stream"];
+
 /// What repeating a call means.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Repeat {
@@ -59,9 +63,14 @@ pub(crate) fn verdict(status: &Status, details: &ErrorDetails) -> Verdict {
     match (status.code(), details.retry_after) {
         (Code::Unavailable, _) => Verdict::ElsewhereNotDone,
         (Code::DeadlineExceeded | Code::Cancelled, _) => Verdict::ElsewhereUnknown,
+        (Code::Internal | Code::Unknown, _) if is_truncated(status) => Verdict::ElsewhereUnknown,
         (Code::ResourceExhausted, Some(pause)) => Verdict::Pause(pause),
         _ => Verdict::Refused,
     }
+}
+
+fn is_truncated(status: &Status) -> bool {
+    TRUNCATED.iter().any(|text| status.message().starts_with(text))
 }
 
 fn never_connected(mut error: &(dyn std::error::Error + 'static)) -> bool {
@@ -244,6 +253,8 @@ impl<'a> Attempts<'a> {
 mod tests {
     use super::*;
     use rand::SeedableRng as _;
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+    use tokio::net::{TcpListener, TcpStream};
     use tonic_types::{ErrorDetails as Told, StatusExt as _};
 
     fn said(code: Code, reason: &str, retry: Option<u64>) -> Verdict {
@@ -271,11 +282,71 @@ mod tests {
             (Code::InvalidArgument, "FIELD_INVALID", None, Verdict::Refused),
             (Code::NotFound, "BOOKING_NOT_FOUND", None, Verdict::Refused),
             (Code::Aborted, "REVISION_CONFLICT", None, Verdict::Refused),
+            (Code::Internal, "", None, Verdict::Refused),
             (Code::Unauthenticated, "", None, Verdict::Refused),
             (Code::OutOfRange, "REVISION_COMPACTED", None, Verdict::Refused),
         ];
         for (code, reason, retry, meant) in cases {
             assert_eq!(said(code, reason, retry), meant, "{code:?} {reason}");
+        }
+    }
+
+    // HTTP/2 frame types and flags, from RFC 9113.
+    const DATA: [u8; 2] = [0, 0];
+    const HEADERS: [u8; 2] = [1, 4];
+    const RST_STREAM: [u8; 2] = [3, 0];
+    const SETTINGS: [u8; 2] = [4, 0];
+    const GOAWAY: [u8; 2] = [7, 0];
+
+    fn frame([kind, flags]: [u8; 2], stream: u8, payload: &[u8]) -> Vec<u8> {
+        [&[0, 0, payload.len() as u8, kind, flags, 0, 0, 0, stream], payload].concat()
+    }
+
+    /// Reads a connection's preface, and its frames up to the first request's body.
+    async fn read_request(stream: &mut TcpStream) {
+        stream.read_exact(&mut [0; 24]).await.unwrap();
+        loop {
+            let mut head = [0; 9];
+            stream.read_exact(&mut head).await.unwrap();
+            let length = u16::from_be_bytes([head[1], head[2]]);
+            stream.read_exact(&mut vec![0; length.into()]).await.unwrap();
+            if head[3] == DATA[0] {
+                return;
+            }
+        }
+    }
+
+    /// The address of a server that answers one request with these frames.
+    async fn serve_frames(frames: Vec<u8>) -> String {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap().to_string();
+
+        tokio::spawn(async move {
+            let (mut stream, _) = listener.accept().await.unwrap();
+            stream.write_all(&frame(SETTINGS, 0, &[])).await.unwrap();
+            read_request(&mut stream).await;
+            stream.write_all(&frames).await.unwrap();
+            stream.read_to_end(&mut Vec::new()).await
+        });
+        address
+    }
+
+    #[tokio::test]
+    async fn a_write_is_retried_after_a_goaway_or_reset_at_any_point_of_its_response() {
+        let go_away = |error| frame(GOAWAY, 0, &[0, 0, 0, 0, 0, 0, 0, error]);
+        let status_200 = frame(HEADERS, 1, &[0x88]);
+        let half_a_message = frame(DATA, 1, &[0, 0, 0, 0, 2, 8]);
+
+        for begun in [vec![], status_200.clone(), [status_200, half_a_message].concat()] {
+            for end in [go_away(0), go_away(1), frame(RST_STREAM, 1, &[0; 4])] {
+                let frames = [begun.clone(), end].concat();
+                let endpoints = vec![serve_frames(frames.clone()).await, serve_frames(frames).await];
+                let options = ClientOptions { endpoints, attempts_max: 2, ..ClientOptions::default() };
+
+                let error = Client::new(options).unwrap().book(Default::default()).await.unwrap_err();
+                assert!(matches!(error.details.code, Code::Internal | Code::Unknown), "{error:?}");
+                assert_eq!((error.kind, error.details.attempts), (ErrorKind::OutcomeUnknown, 2), "{error:?}");
+            }
         }
     }
 

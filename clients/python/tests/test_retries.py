@@ -98,6 +98,13 @@ class Retries(unittest.TestCase):
         self.assertEqual([attempt.is_in_doubt for attempt in self.attempts], [False, False, True, True])
         self.assertEqual([len(request_id) for request_id in set(self.request_ids())], [32])
 
+    def test_a_goaway_or_reset_is_retried_in_doubt(self):
+        for code in (StatusCode.INTERNAL, StatusCode.UNKNOWN):
+            client = self.client([Status(code, "")], [BOOKED])
+
+            self.assertEqual(client.book(v1.BookRequest()), BOOKED)
+            self.assertEqual([attempt.is_in_doubt for attempt in self.attempts], [False, True])
+
     def test_a_reused_message_is_a_new_request(self):
         client = self.client([BOOKED], [BOOKED])
         request = v1.BookRequest()

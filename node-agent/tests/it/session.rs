@@ -164,6 +164,26 @@ async fn a_refusal_that_retrying_does_not_cure_is_shown_and_retried_slowly() {
     stop.cancel();
 }
 
+/// tonic reports a GOAWAY as `Internal`, without a reason.
+#[tokio::test]
+async fn a_goaway_is_retried_without_the_pause_of_a_refusal() {
+    let dir = tempfile::tempdir().unwrap();
+    let coordinator = Coordinator::new();
+    let stop = CancellationToken::new();
+    let address = coordinator.serve(&stop).await;
+    coordinator.manner(|manner| manner.refuses = Some((Code::Internal, "")));
+
+    let outbox = open(dir.path());
+    let (mut session, _, _) = session(dir.path(), &outbox, &[address]);
+    session.options.timing.retry_slow = 10 * PATIENCE;
+    tokio::spawn(session.run(stop.clone()));
+    coordinator.until("failed", |durable| !durable.wrongs.is_empty()).await;
+
+    coordinator.manner(|manner| manner.refuses = None);
+    coordinator.until("attached", |durable| !durable.hellos.is_empty()).await;
+    stop.cancel();
+}
+
 #[tokio::test]
 async fn a_silent_coordinator_is_left_and_heartbeats_keep_a_line() {
     let dir = tempfile::tempdir().unwrap();
