@@ -133,15 +133,18 @@ async def build_server(arguments: argparse.Namespace) -> CounterpartServer:
     generation = GENERATIONS[arguments.generation]
     folder = None if arguments.no_cache else arguments.cache
     cache = SpaceCache(folder, generation, arguments.extra_namespaces)
-    cached = cache.load()
-    nodes, namespaces = cached if cached else (None, [])
-    server = CounterpartServer(arguments.port, _access(arguments), nodes)
-    await server.init()
-    if cached:
-        await restore_namespaces(server, namespaces)
-    else:
-        await import_generation(server, generation, arguments.extra_namespaces)
-        cache.store(server.iserver.aspace._nodes, await server.get_namespace_array())
+
+    with cache.filling():
+        cached = cache.load()
+        nodes, namespaces = cached if cached else (None, [])
+        server = CounterpartServer(arguments.port, _access(arguments), nodes)
+        await server.init()
+        if cached:
+            await restore_namespaces(server, namespaces)
+        else:
+            await import_generation(server, generation, arguments.extra_namespaces)
+            cache.store(server.iserver.aspace._nodes, await server.get_namespace_array())
+
     if generation.has_job_management:
         await register_isa95_structures(server, await server.get_namespace_index(ISA95_V2))
     await server.load_identity()

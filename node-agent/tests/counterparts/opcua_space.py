@@ -5,17 +5,19 @@ Everything here works on the server's own node table, before a client is connect
 
 from __future__ import annotations
 
+import fcntl
 import hashlib
 import os
 import pickle
 import sys
 import tempfile
 import time
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field
 from datetime import datetime, timezone
 from importlib.metadata import version
 from pathlib import Path
-from typing import Any, Callable, Iterable, Optional
+from typing import Any, Callable, Iterable, Iterator, Optional
 
 from asyncua import Server, ua
 from asyncua.common.structures104 import load_custom_struct
@@ -110,6 +112,17 @@ class SpaceCache:
         for path in [Path(__file__), *generation.paths()]:
             digest.update(path.read_bytes())
         self._path = folder / f"{generation.folder}-{digest.hexdigest()[:24]}.pickle" if folder else None
+
+    @contextmanager
+    def filling(self) -> Iterator[None]:
+        """While the file is missing, servers take turns, so that only the first imports the nodesets."""
+        with ExitStack() as stack:
+            with suppress(OSError):
+                if self._path is not None and not self._path.exists():
+                    self._path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+                    lock = stack.enter_context(self._path.with_name("lock").open("w"))
+                    fcntl.flock(lock, fcntl.LOCK_EX)
+            yield
 
     def load(self) -> Optional[tuple[dict, list[str]]]:
         """The node table and the namespace array, or nothing if there is no usable file."""

@@ -7,9 +7,11 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::process::{Child, ChildStdin, Command};
+use tokio::task::JoinHandle;
 
-/// How long a counterpart may take to be ready: it reads thousands of nodes, on machines that are busy.
-const READY_MAX: Duration = Duration::from_secs(120);
+/// Catches only a hang. The first OPC UA server imports its nodesets, which can take minutes on an
+/// overloaded machine, and a server that crashes is noticed at once.
+const READY_MAX: Duration = Duration::from_secs(600);
 /// How long it may take to do what it is told.
 const DONE_MAX: Duration = Duration::from_secs(90);
 
@@ -17,6 +19,8 @@ pub struct Counterpart {
     child: Child,
     stdin: ChildStdin,
     said: Arc<Mutex<Vec<String>>>,
+    /// Ends with the server's output.
+    reader: JoinHandle<()>,
 }
 
 fn folder() -> PathBuf {
@@ -47,13 +51,13 @@ impl Counterpart {
         let (stdin, stdout) = (child.stdin.take().unwrap(), child.stdout.take().unwrap());
         let said = Arc::new(Mutex::new(Vec::new()));
         let heard = said.clone();
-        tokio::spawn(async move {
+        let reader = tokio::spawn(async move {
             let mut lines = BufReader::new(stdout).lines();
             while let Ok(Some(line)) = lines.next_line().await {
                 heard.lock().unwrap().push(line);
             }
         });
-        let counterpart = Self { child, stdin, said };
+        let counterpart = Self { child, stdin, said, reader };
         counterpart.until("READY", READY_MAX, |said| said.iter().any(|line| line == "READY")).await;
         counterpart
     }
@@ -86,7 +90,13 @@ impl Counterpart {
 
     async fn until(&self, what: &str, patience: Duration, is: impl Fn(&[String]) -> bool) {
         let deadline = tokio::time::Instant::now() + patience;
-        while !is(&self.said()) {
+        loop {
+            let has_exited = self.reader.is_finished();
+            if is(&self.said()) {
+                return;
+            }
+
+            assert!(!has_exited, "the server exited before {what}: {:#?}", self.said());
             assert!(
                 tokio::time::Instant::now() < deadline,
                 "not within {patience:?}: {what}: {:#?}",
