@@ -615,7 +615,15 @@ async fn who_takes_no_answer_is_refused_after_a_while_and_nobody_else_is() {
         let idle = Client::idle(port, "buyer:idle");
         for _ in 0..STREAMS {
             let mut admin = idle.admin();
-            waiting.spawn(async move { admin.get_status(v1::GetStatusRequest {}).await.map(drop) });
+            waiting.spawn(async move {
+                loop {
+                    match admin.get_status(v1::GetStatusRequest {}).await {
+                        // A node sends GOAWAY if a starved client misses its ping. That is no answer.
+                        Err(status) if std::error::Error::source(&status).is_some() => {}
+                        answer => return answer.map(drop),
+                    }
+                }
+            });
         }
     }
     // A refusal has no body, and comes through.
@@ -629,4 +637,27 @@ async fn who_takes_no_answer_is_refused_after_a_while_and_nobody_else_is() {
         cluster.client(0, "buyer:idle").admin().get_status(v1::GetStatusRequest {}).await.ok()
     })
     .await;
+}
+
+/// Its successor may have turned on the rules that the order needs.
+#[tokio::test(start_paused = true)]
+async fn a_leader_without_a_majority_refuses_no_quote_or_basket() {
+    let mut cluster = Cluster::simulated(3).await;
+    found_alliance(&cluster.operator(0)).await;
+    let leader = cluster.leader().await;
+    let buyer = cluster.client(leader, "buyer:bo");
+
+    let options = Some(v1::OrderOptions { first_article: true, ..Default::default() });
+    let order = Some(v1::Order { options, ..order(vec![operation("a", 60)]) });
+    let codes = async || {
+        let mut baskets = v1::quotation_service_client::QuotationServiceClient::new(buyer.line());
+        let quote = buyer.booking().quote(v1::QuoteRequest { order: order.clone(), consistency: None }).await;
+        let basket = baskets.price_basket(v1::PriceBasketRequest::default()).await;
+        [quote.unwrap_err().code(), basket.unwrap_err().code()]
+    };
+    assert_eq!(codes().await, [Code::InvalidArgument; 2]);
+
+    cluster.kill((leader + 1) % 3);
+    cluster.kill((leader + 2) % 3);
+    assert_eq!(codes().await, [Code::Unavailable; 2]);
 }

@@ -58,6 +58,18 @@ struct Buyer {
     /// The request id of its last booking: now and then it is used again for another order, which must be refused.
     used: Option<String>,
     orders: u32,
+    /// What its orders could use at its last stale quote.
+    features: Option<Features>,
+    /// A revision that has those features.
+    features_revision: u64,
+}
+
+/// What the alliance has turned on.
+#[derive(Clone, Copy, PartialEq)]
+struct Features {
+    has_format_18: bool,
+    has_preset: bool,
+    has_supplies: bool,
 }
 
 /// Works until the faults are over and it has been served again.
@@ -73,7 +85,18 @@ pub async fn run(world: Shared, who: String, seed: u64) -> turmoil::Result {
         (options.attempts_max, options.attempt_timeout) = (1, Duration::from_secs(6));
     }
     let client = client(options, nodes, random.random_range(0..3))?;
-    let mut buyer = Buyer { world, who, client, random, mine: Vec::new(), seen: 0, used: None, orders: 0 };
+    let mut buyer = Buyer {
+        world,
+        who,
+        client,
+        random,
+        mine: Vec::new(),
+        seen: 0,
+        used: None,
+        orders: 0,
+        features: None,
+        features_revision: 0,
+    };
     let mut served = 0;
     while served < CALLS_AFTERWARDS {
         let healed = buyer.world.borrow().healed;
@@ -102,7 +125,7 @@ impl Buyer {
             (6, Some(booking)) => self.cancel(booking).await,
             (7, Some(booking)) => self.get(booking, Some(self.seen)).await,
             (8, _) => {
-                let min_revision = self.random.random_bool(0.5).then_some(self.seen);
+                let min_revision = self.random.random_bool(0.5).then(|| self.min_revision_of_quote());
                 self.quote(min_revision).await
             }
             (9, Some(booking)) => self.get(booking, None).await,
@@ -234,6 +257,21 @@ impl Buyer {
             None => Call::Get { booking },
         };
         self.note(began, call, Answer::of(answered))
+    }
+
+    /// A node behind this revision could rightly refuse an order for a feature that it lacks.
+    fn min_revision_of_quote(&mut self) -> u64 {
+        let world = self.world.borrow();
+        let features = Features {
+            has_format_18: world.has_format_18(),
+            has_preset: world.has_preset,
+            has_supplies: world.has_supplies,
+        };
+
+        if self.features.replace(features) != Some(features) {
+            self.features_revision = world.newest_revision();
+        }
+        self.seen.max(self.features_revision)
     }
 
     async fn quote(&mut self, min_revision: Option<u64>) -> Answer {

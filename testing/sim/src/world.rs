@@ -182,6 +182,14 @@ impl World {
         running.any(|handle| handle.look(|view| view.state.0.format()) >= Format::V18)
     }
 
+    /// The newest revision that a running node has applied, or that a client has been told.
+    pub fn newest_revision(&self) -> u64 {
+        let running = self.nodes.iter().filter_map(|node| node.handle.as_ref());
+        let applied = running.map(|handle| handle.look(|view| view.revision));
+        let answered = self.history.operations.iter().filter_map(|operation| operation.revision());
+        applied.chain(answered).max().unwrap_or(0)
+    }
+
     /// The node that leads, by index: of those that take themselves for the leader the one with the newest term. One that was
     /// deposed while it was cut off, and removed, is never told.
     pub fn leader(&self) -> Option<usize> {

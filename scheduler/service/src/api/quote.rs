@@ -13,25 +13,50 @@ use millpool_alliance::window::LATEST;
 use millpool_alliance::{Caller, Feature, MachineId, Order, Reason, State, Terms};
 use millpool_proto::v1;
 use std::sync::Arc;
-use tonic::Status;
+use tonic::{Code, Status};
 
 type Found = Result<Offers, Failure>;
 
+/// The leader's quote. Only a refusal waits for a majority: `Book` checks an option again, but a
+/// refusal is final, and must not come from a deposed leader.
 pub(super) async fn quote(
     core: Core,
     caller: Caller,
     request: v1::QuoteRequest,
 ) -> Result<v1::QuoteResponse, Status> {
+    let term = core.consensus.leadership().term;
+    let quoted = quote_unconfirmed(&core, caller, request).await;
+
+    let is_transient = |status: &Status| matches!(status.code(), Code::Unavailable | Code::ResourceExhausted);
+    if quoted.as_ref().is_err_and(|status| !is_transient(status)) {
+        Box::pin(confirm_leadership(&core, term)).await?;
+    }
+    quoted
+}
+
+async fn confirm_leadership(core: &Core, term: u64) -> Result<(), Status> {
+    let read = core.consensus.linearize().await;
+    let leadership = core.consensus.leadership();
+    match read {
+        Ok(_) if leadership.is_ready && leadership.term == term => Ok(()),
+        _ => Err(status::failure(Failure::NotLeader { leader: leadership.leader })),
+    }
+}
+
+async fn quote_unconfirmed(
+    core: &Core,
+    caller: Caller,
+    request: v1::QuoteRequest,
+) -> Result<v1::QuoteResponse, Status> {
     let automatic = Automatic::of(request.order.as_ref());
-    let order = order::read_new(&core, &caller, request.order).map_err(|r| refused(&r))?;
+    let order = order::read_new(core, &caller, request.order).map_err(|r| refused(&r))?;
     // The leader has applied all that is acknowledged, and what is on its way will be there before such a search has ended.
     if is_long(&order) || core.consensus.with_view(|view| view.state.0.has_overtime()) {
-        return quote_applied(&core, caller, &order, &automatic).await;
+        return quote_applied(core, caller, &order, &automatic).await;
     }
     let quoted = core.planner.plain_offers(caller.clone(), order.clone()).await;
-    let quoted = improved(&core, caller.clone(), &order, &automatic, quoted).await;
-    core.consensus
-        .with_view(|view| quote_answer(&core, &caller, &view.state.0, view.revision, &order, quoted))
+    let quoted = improved(core, caller.clone(), &order, &automatic, quoted).await;
+    core.consensus.with_view(|view| quote_answer(core, &caller, &view.state.0, view.revision, &order, quoted))
 }
 
 /// A quote on what this node has applied, whoever leads.

@@ -102,6 +102,9 @@ pub(in crate::api) async fn price(
     caller: Caller,
     request: v1::PriceBasketRequest,
 ) -> Result<v1::PriceBasketResponse, Status> {
+    // A deposed leader must not refuse lines that its successor would price.
+    core.linearize().await?;
+
     let basket = request.basket.unwrap_or_default();
     check(&core, &basket).await?;
     let basket = Some(price_basket(&core, &caller, basket).await?);
