@@ -161,8 +161,9 @@ sim: bins-$(STRESS_PROFILE) ## Whole clusters under faults in simulated time: ma
 	@$(STRESS_BIN)/millpool-sim --seeds $(SEEDS) --from $(FROM)
 
 # Seeds that found a fault: three ran two own steps on one machine, two left a member unaware of a late order, one moved a
-# frozen step without need, and one showed a purged booking with its remake's date. In the last, a hold with overtime expires during an edit.
-KEPT_SEEDS := 990011 990035 990043 8910075 9100036 9070003 9110015 9100003
+# frozen step without need, one showed a purged booking with its remake's date, and one an amount due at a later price.
+# In the last, a hold with overtime expires during an edit.
+KEPT_SEEDS := 990011 990035 990043 8910075 9100036 9070003 9110015 6270083 9100003
 
 sim-short: bins-$(TEST_PROFILE)
 	$(say) "Simulation: seeds 1 to 4, and $(KEPT_SEEDS)"

@@ -71,16 +71,26 @@ impl State {
     }
 
     /// The most that a completed booking costs for its good pieces; None if it has no lines.
+    ///
+    /// A watch passes the lots of an earlier revision, so the promised price is taken from them.
     #[doc(hidden)]
     pub fn delivered_fen(&self, whole: Whole<'_>) -> Option<i64> {
-        let id = self.price_lines(whole.first.id).map(|_| whole.first.id)?;
-        let work_fen =
-            self.promised_lines(id).filter(|line| line.kind.is_work()).map(|line| line.most_fen).sum();
+        let id = whole.first.id;
+        self.price_lines(id)?;
+
+        let promised_fen = whole.promise().price.total_fen();
+        let work_fen = promised_fen - self.promised_lines_fen(id, LineKind::is_supply);
+        let extras_fen = self.promised_lines_fen(id, |kind| !kind.is_work() && !kind.is_supply());
+
         let unposted_fen: i64 = whole.lots.iter().map(|lot| self.unposted_lines_fen(lot, None)).sum();
         let fen = share(work_fen, whole.delivery()?.pieces_good, whole.quantity())
             + self.posted_lines(id, |_| true).gross_fen;
 
-        Some((fen + unposted_fen).min(self.maximum_fen(whole)))
+        Some((fen + unposted_fen).min(promised_fen + extras_fen))
+    }
+
+    fn promised_lines_fen(&self, id: BookingId, is_meant: fn(LineKind) -> bool) -> i64 {
+        self.promised_lines(id).filter(|line| is_meant(line.kind)).map(|line| line.most_fen).sum()
     }
 
     /// By how much a lot's supplies cost more than the buyer pays for them.

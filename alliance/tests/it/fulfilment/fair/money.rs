@@ -10,6 +10,21 @@ fn counter(shop: &mut Shop, name: &str, run_ms_per_piece: u32) {
 }
 
 #[test]
+fn an_earlier_revision_is_due_at_its_own_price() {
+    let mut shop = booked(|order| order, &["a"]);
+    shop.make(0);
+    let completed = shop.alliance.state.lots(&shop.id);
+
+    shop.on_job("a", Action::WithdrawReport, "a").unwrap();
+    shop.on_job("a", Action::WithdrawReport, "a").unwrap();
+    shop.amend(Order { quantity: 10, ..shaft(1) }, one_lot(10, &[("a", MONDAY + 2 * DAY)])).unwrap();
+
+    let whole = millpool_alliance::lots::Whole::of(&completed).unwrap();
+    assert_eq!(shop.alliance.booking(&shop.id).promise.price.total_fen(), 4500);
+    assert_eq!(shop.alliance.state.delivered_fen(whole), Some(9000));
+}
+
+#[test]
 fn a_member_that_declines_earns_no_more_at_its_other_plant() {
     let mut shop = booked(identity, &["a"]);
     shop.on_job("a", Action::DeclineJob, "a").unwrap();
