@@ -79,9 +79,10 @@ unit-slow: test-setup bins-$(TEST_PROFILE)
 	$(say) "Rust tests: $(NAMED_GROUPS)"
 	@$(call tests,$(TESTS),$(call names,$(NAMED_GROUPS)))
 
-test-injected: setup ## Builds the state machine with injected bugs, which its property tests must find
+test-injected: setup ## Builds the state machine with injected bugs and inverted gates, which its tests must find
 	$(say) "Injected bugs in the state machine"
-	@$(call tests,$(filter-out --workspace,$(WORKSPACE)) --package millpool-alliance --features planted --test it,injected::)
+	@$(call tests,$(filter-out --workspace,$(WORKSPACE)) --package millpool-alliance --package millpool-scheduler-store \
+		--features planted --test it,injected::)
 
 # ---- The other Rust tests. `unit-rest` runs what `unit-core` leaves out. ----
 
@@ -118,7 +119,7 @@ test-protocols.inputs := node-agent proto support/files support/metrics testing/
 test-operations.inputs := scheduler alliance/src cli proto deploy support testing/kit
 test-load.inputs := benches alliance/src deploy/demo scheduler/planner scheduler/service solver cli/src/client proto
 test-sequences.inputs := alliance
-test-injected.inputs := alliance
+test-injected.inputs := alliance scheduler/store scheduler/tests/fixtures
 sim-more.inputs := testing/sim alliance scheduler solver node-agent/core node-agent/runtime cli/src/client proto
 e2e-rest.inputs := $(WEB_INPUTS) alliance/src scheduler/http scheduler/service scheduler/planner support/tables support/parts
 e2e-screens.inputs := $(WEB_INPUTS) docs

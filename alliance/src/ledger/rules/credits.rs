@@ -38,7 +38,7 @@ impl State {
 
     /// The rate for [`Split::credit`].
     pub(super) fn credit_vat_bp(&self, item: &Item, split: Split) -> Option<u32> {
-        (self.has(Feature::ExactCreditVat)).then(|| self.vat_bp(item.booking, split.gross_fen, split.tax_fen))
+        self.has(Feature::ExactCreditVat).then(|| self.vat_bp(item.booking, split.gross_fen, split.tax_fen))
     }
 
     /// Whether a charge is that of a price line, and not the bill's for metered work.

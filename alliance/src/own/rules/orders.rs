@@ -191,7 +191,7 @@ impl<'a> Editor<'a> {
         within("purchase.step_count", purchase.step_count.into(), 0, before_last)?;
 
         let linked =
-            (self.state.has(Feature::OwnPurchaseLinks)).then_some(Purchase { delivery_s: 0, ..purchase });
+            self.state.has(Feature::OwnPurchaseLinks).then_some(Purchase { delivery_s: 0, ..purchase });
         if let Some(other) = row.record.purchase.filter(|other| *other != purchase && Some(*other) != linked)
         {
             return Err(already_bought(other));

@@ -159,7 +159,7 @@ fn quote_answer(
     }
 }
 
-/// A way that was found at `now`, as the API shows it.
+/// An option that was found at `now`, as the API shows it.
 pub(super) fn option(state: &State, now: i64, order: &Order, option: &PlacementOption) -> v1::Option {
     // Work that is to begin soon can be booked as it stands for as long as it lies ahead of what the machine takes by then.
     let bookable_until = |((machine, start), end): (&(MachineId, i64), &i64)| {
@@ -220,7 +220,7 @@ pub(super) fn option(state: &State, now: i64, order: &Order, option: &PlacementO
             .chain(claims.iter().filter_map(|claim| Some(state.overtime_for(claim)?.firm_at())))
             .fold(now + state.policy().quote_valid_s, i64::min),
         // An older leader would drop them, and take a retried booking for another request.
-        commercial_terms: (state.has(Feature::Ledger)).then(|| state.policy().commercial.terms.wire()),
+        commercial_terms: state.has(Feature::Ledger).then(|| state.policy().commercial.terms.wire()),
         flexible_promised_by_s: match state.service_level_bp() {
             Some(_) => order.due.min(order.deadline.unwrap_or(LATEST)).max(*promised_by_s),
             None => state.promise_for(order, &Terms::default(), forecast),
