@@ -2,7 +2,7 @@
 //!
 //! A log must replay by the rules under which it was written. Code asks `state.has(Feature::X)`,
 //! or refuses a new command with `state.require(Feature::X, ..)`, and never compares formats.
-//! What applies without a feature is in `legacy/`, unless it is nothing or one expression.
+//! What applies without a feature is in its subject's `legacy` module, unless it is one expression.
 //!
 //! A new rule applies to every booking that it can apply to, from the entry that raises the
 //! format. It adds no regime and no policy switch.

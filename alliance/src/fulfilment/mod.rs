@@ -31,19 +31,17 @@ pub use crate::orders::options::{BookedAnswer, Handover, HourlySlot, MaterialSup
 pub use action::{Action, Todo, TodoKind};
 pub use commands::{Act, DatedReport, Delivered, Fulfil, Unplaced};
 pub use company::{Alert, Channel, ChannelKind, Company, ReviewRule, Site};
+pub use fair_act::{FairAct, PolicyChange, PolicyExtension};
+pub use fair_action::FairAction;
+pub use job::{
+    Counter, EndCause, FirstArticle, HeldReport, Job, JobStage, OperationTimes, Rejection, Remedy,
+};
 pub use outcome_record::{
     CausedPayment, DeferredFee, Delay, Disagreement, DisagreementKind, Loss, LotRecord, Mark, MarkKind,
     Movement, MovementKind, NamedStop, OutcomeRecord, PartyClaim, PayLimit, PaymentCause, Processor, Setback,
     TakenStep, Turn, WaitReason,
 };
 pub use outcome_tables::OutcomeImage;
-// The name under which `State::dossier` was released.
-pub use fair_act::{FairAct, PolicyChange, PolicyExtension};
-pub use fair_action::FairAction;
-pub use job::{
-    Counter, EndCause, FirstArticle, HeldReport, Job, JobStage, OperationTimes, Rejection, Remedy,
-};
-pub use outcome_record::OutcomeRecord as Dossier;
 pub(crate) use outcome_tables::{OutcomeTables, Stored as StoredOutcomes};
 #[cfg(feature = "planted")]
 pub(crate) use rules::faults;
@@ -54,3 +52,6 @@ pub use tables::FulfilmentImage;
 pub(crate) use tables::{Stored, Tables};
 pub use transfer::{Arranger, Cargo, Stop, Transfer};
 pub use traveller::{Debt, DrawingReader, DrawingRevision, Subject, TimelineEvent, TrackedLot, Traveller};
+
+// The name under which `State::dossier` was released.
+pub use outcome_record::OutcomeRecord as Dossier;

@@ -14,7 +14,7 @@ tables! {
     #[derive(Clone, Debug, PartialEq, Eq, Default)]
     pub struct OutcomeImage;
     pub(crate) struct OutcomeTables {
-        /// OutcomeTables.
+        /// Outcome records.
         records: Table<BookingId, Arc<OutcomeRecord>> = key(|row| row.booking),
         /// The policy's extension, unless it is the default.
         policy: Table<u8, PolicyExtension> = single(POLICY),

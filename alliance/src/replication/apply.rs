@@ -182,7 +182,7 @@ impl State {
                 Some(Extension::FairAct(act)) => self.act_fairly(caller, act).map(|()| Reply::Stored),
                 Some(Extension::PolicyChange(change)) => self.change_policy(change),
                 Some(Extension::LendOvertime(lent)) => self.lend_overtime(caller, lent),
-                Some(Extension::ClaimOvertime(way)) => self.apply_plan_change(caller, way),
+                Some(Extension::ClaimOvertime(change)) => self.apply_plan_change(caller, change),
                 Some(Extension::PutPrices(prices)) => self.put_prices(caller, prices),
                 Some(Extension::SavePlant(form)) => self.save_plant(caller, form),
                 Some(Extension::CountedReport(report)) => self.report_counted(report),

@@ -145,7 +145,7 @@ fn check_line(state: &State, station: &Station, found: &mut Vec<String>) {
             }
             let changeover_s = station.machine.changeover_s(family, &o.family);
             if station.teardowns().iter().any(|own| own.overlaps(&o.window())) {
-                found.push(format!("{id}: the occupation at {} spans own work", o.start));
+                found.push(format!("{id}: the occupation at {} spans a teardown", o.start));
             }
             let end = o.end_in(&station.open, changeover_s);
             if changeover_s != o.changeover_s || end != Some(o.end) || o.start % TICK_S != 0 {

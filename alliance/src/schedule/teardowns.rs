@@ -75,7 +75,7 @@ impl State {
             if setup_s == 0 || end <= teardown.end.max(teardown.start + STAYS_S) {
                 break;
             }
-            // Own work with no lent time in between costs one setup.
+            // Teardowns with no lent time in between cost one setup.
             if teardown.start >= resumes {
                 resumes = station.open.opens_after(teardown.end).unwrap_or(teardown.end);
                 end = ceil_tick(station.open.go_on(end, setup_s));

@@ -12,7 +12,7 @@ use crate::base::injected::is_gate_inverted;
 /// How a booking is fulfilled and billed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Regime {
-    /// Fair outcomes and price lines: every confirmed order under the recommended policy.
+    /// Fair outcomes and price lines: every new order under the recommended policy.
     Current,
     /// Price lines without fair outcomes: a hold, or one confirmed after they were turned off.
     LinesOnly,
@@ -20,6 +20,12 @@ pub(crate) enum Regime {
     FairOnly,
     /// Neither: an hourly slot, or a booking of an alliance without fair outcomes.
     Basic,
+}
+
+impl Regime {
+    pub(crate) fn has_fair_outcomes(self) -> bool {
+        matches!(self, Regime::Current | Regime::FairOnly)
+    }
 }
 
 macro_rules! booking_rules {
@@ -89,7 +95,7 @@ booking_rules! {
         OwedRemakes,
         /// A corrected count also corrects the next job.
         LatePieces,
-        /// The parties can claim damages from each other.
+        /// The parties can make claims against each other, such as for damages.
         Claims,
         /// A job can be stopped despite missing reports or a disputed count.
         StopsAnyRunningJob,

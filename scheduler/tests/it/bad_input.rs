@@ -616,10 +616,13 @@ async fn who_takes_no_answer_is_refused_after_a_while_and_nobody_else_is() {
         for _ in 0..STREAMS {
             let mut admin = idle.admin();
             waiting.spawn(async move {
+                let mut retries = 0;
                 loop {
                     match admin.get_status(v1::GetStatusRequest {}).await {
                         // A node sends GOAWAY if a starved client misses its ping. That is no answer.
-                        Err(status) if std::error::Error::source(&status).is_some() => {}
+                        Err(status) if std::error::Error::source(&status).is_some() && retries < 10 => {
+                            retries += 1
+                        }
                         answer => return answer.map(drop),
                     }
                 }

@@ -107,7 +107,7 @@ impl<'a> Model<'a> {
         self.alternatives[o]
             .iter()
             .position(|alternative| self.lane(alternative).group == group)
-            .expect("each mode has a way")
+            .expect("each mode has an alternative")
     }
 
     /// The cost of lateness if a node ends at `end`.

@@ -99,7 +99,7 @@ pub(super) enum Denial {
     TooEarly,
     Closed,
     Ended,
-    Frozen,
+    BasicRules,
 }
 
 pub(super) fn require(holds: bool, denial: Denial) -> Result<(), Denial> {
@@ -133,7 +133,7 @@ impl Denial {
                 Reason::WrongStatus,
                 msg!("step-job-ended", "this job has left the plant or was cancelled; see the timeline"),
             ),
-            Denial::Frozen => (
+            Denial::BasicRules => (
                 Reason::WrongStatus,
                 msg!(
                     "step-needs-fair-outcomes",

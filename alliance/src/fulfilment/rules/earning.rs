@@ -41,15 +41,17 @@ impl State {
     }
 
     pub(super) fn job_pay_fen(&self, job: &Job) -> Option<i64> {
-        let fen: Option<i64> = match self.price_lines(job.lot) {
+        let fen: Option<i64> = match self.regime(job.lot) {
             // A one-off cost gets its line after its job.
-            Some(_) => Some(
+            Regime::Current | Regime::LinesOnly => Some(
                 self.job_lines(job)
                     .filter(|line| line.kind != LineKind::OneOff)
                     .map(|line| line.pay_fen)
                     .sum(),
             ),
-            None => job.operations.iter().map(|k| Some(self.work(job.lot, *k)?.machining.quoted_fen)).sum(),
+            Regime::FairOnly | Regime::Basic => {
+                job.operations.iter().map(|k| Some(self.work(job.lot, *k)?.machining.quoted_fen)).sum()
+            }
         };
         Some(fen? + job.one_off_fen)
     }

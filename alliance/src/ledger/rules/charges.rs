@@ -137,13 +137,12 @@ impl State {
         });
 
         let regime = self.regime(*id);
-        let is_fair = matches!(regime, Regime::Current | Regime::FairOnly);
         match regime {
             Regime::Current | Regime::LinesOnly => {
-                self.settle_with_lines(whole, &mut bill, correction, is_fair)
+                self.settle_with_lines(whole, &mut bill, correction, regime)
             }
             Regime::FairOnly | Regime::Basic => {
-                self.settle_without_lines(whole, &mut bill, correction, is_fair)
+                self.settle_without_lines(whole, &mut bill, correction, regime)
             }
         }
 

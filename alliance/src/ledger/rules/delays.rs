@@ -9,7 +9,7 @@ use crate::orders::booking::{Booking, Status};
 use crate::orders::lots::Whole;
 use crate::orders::price::div_up;
 use crate::shopfloor::totals::DAY_S;
-use crate::state::State;
+use crate::state::{Regime, State};
 use std::sync::Arc;
 
 /// The credit for a delay of work that cost `fen`.
@@ -104,7 +104,7 @@ impl State {
     }
 
     /// Posts the credit of a late booking once it is complete.
-    pub(super) fn settle_delay(&mut self, whole: Whole<'_>, bill: &mut Bill, is_fair: bool) {
+    pub(super) fn settle_delay(&mut self, whole: Whole<'_>, bill: &mut Bill, regime: Regime) {
         let terms = bill.promise.terms;
         if terms.late_credit_bp_per_day == 0
             && bill.late_credit.is_none()
@@ -112,17 +112,17 @@ impl State {
         {
             return;
         }
-        let (fen, late_s) = match is_fair {
+        let (fen, late_s) = match regime {
             _ if whole.lots.iter().any(|lot| self.ask_withholds_charges(lot.id)) => return,
-            true => self.fair_late_credit(whole, bill),
-            false => self.basic_late_credit(whole, bill),
+            Regime::Current | Regime::FairOnly => self.fair_late_credit(whole, bill),
+            Regime::LinesOnly | Regime::Basic => self.basic_late_credit(whole, bill),
         };
         let credit = match self.has(Feature::ExactCreditVat) {
             true => Split { fee_fen: 0, ..bill.charged().credit(fen, Some(terms.vat_bp)) },
             false => Split::of(fen, terms.vat_bp, 0),
         };
 
-        let refunded_s = if is_fair { self.ordered_late_s(whole) } else { 0 };
+        let refunded_s = if regime.has_fair_outcomes() { self.ordered_late_s(whole) } else { 0 };
         let credit = credit + self.late_refund(bill, refunded_s);
         let fen = credit.gross_fen;
         let has_other_vat = bill.late_credit.is_some_and(|posted| {

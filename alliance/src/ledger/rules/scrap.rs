@@ -5,7 +5,7 @@ use super::items::{gross_fen, item_of};
 use crate::base::id::MachineId;
 use crate::ledger::*;
 use crate::orders::booking::{Booking, Status};
-use crate::state::State;
+use crate::state::{Regime, State};
 use std::sync::Arc;
 
 /// The pieces of a lot that are good after an operation.
@@ -46,13 +46,13 @@ fn wasted(lot: &Booking, bill: &LotBill, k: usize, terms: CommercialTerms) -> Sp
 }
 
 /// How far the charges for the good pieces exceed `most_fen`, as they can when a cheap sub-lot is short or a remake costs more.
-fn excess_fen(lots: &[Arc<Booking>], bill: &Bill, most_fen: i64, is_fair: bool) -> i64 {
+fn excess_fen(lots: &[Arc<Booking>], bill: &Bill, most_fen: i64, regime: Regime) -> i64 {
     let (mut total, mut payable, mut dropped) = (0, 0, 0);
     for (lot, billed) in lots.iter().zip(&bill.lots) {
         let good = pieces_after(lot, lot.steps.len() - 1);
         for charge in billed.charges() {
             let fen = charge.fen_for(good, lot.order.quantity);
-            if is_fair && lot.is_remake && lot.status == Status::Cancelled {
+            if regime.has_fair_outcomes() && lot.is_remake && lot.status == Status::Cancelled {
                 // The buyer gets nothing of a remake that was given up.
                 dropped += (fen - charge.waived_fen).max(0);
                 continue;
@@ -71,7 +71,7 @@ impl State {
         lots: &[Arc<Booking>],
         bill: &mut Bill,
         most_fen: i64,
-        is_fair: bool,
+        regime: Regime,
     ) {
         let (terms, last) = (bill.promise.terms, last_loss(lots));
         for (index, lot) in lots.iter().enumerate() {
@@ -85,7 +85,7 @@ impl State {
                 let mut credit = wasted(lot, &bill.lots[index], k, terms);
                 if last == Some((index, k)) {
                     credit = credit
-                        + Split::of(excess_fen(lots, bill, most_fen, is_fair), terms.vat_bp, terms.fee_bp);
+                        + Split::of(excess_fen(lots, bill, most_fen, regime), terms.vat_bp, terms.fee_bp);
                 }
                 let work = &mut bill.lots[index].works[k];
                 if -credit.gross_fen != gross_fen(work.scrap_credit).unwrap_or(0) {

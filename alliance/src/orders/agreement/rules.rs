@@ -9,7 +9,7 @@ use crate::orders::arrange::Change;
 use crate::orders::booking::Booking;
 use crate::orders::lots::Whole;
 use crate::orders::order::{Objective, Order, Terms};
-use crate::state::State;
+use crate::state::{Regime, State};
 use crate::supplies::Supplies;
 use std::sync::Arc;
 
@@ -59,14 +59,19 @@ impl State {
     /// The most that a booking costs, without fees. One without lines has its one-off costs on top.
     #[doc(hidden)]
     pub fn maximum_fen(&self, whole: Whole<'_>) -> i64 {
-        match self.price_lines(whole.first.id) {
-            Some(_) => self.promised_lines(whole.first.id).map(|line| line.most_fen).sum(),
-            None => whole.promise().price.total_fen() + self.agreed_overtime_fen(whole.first.id),
+        match self.regime(whole.first.id) {
+            Regime::Current | Regime::LinesOnly => {
+                self.promised_lines(whole.first.id).map(|line| line.most_fen).sum()
+            }
+            Regime::FairOnly | Regime::Basic => {
+                whole.promise().price.total_fen() + self.agreed_overtime_fen(whole.first.id)
+            }
         }
     }
 
     /// Whether a new booking gets price lines.
     #[doc(hidden)]
+    #[cfg_attr(feature = "planted", track_caller)]
     pub fn prices_by_lines(&self) -> bool {
         self.has(Feature::Agreements) && self.ask_has_fair_policy()
     }

@@ -118,7 +118,7 @@ encode! {
     }
 }
 
-// OutcomeTables.
+// Outcome records.
 encode! { struct PolicyExtension {} later { 1: fair_outcomes, 2: adaptive_reserves, 3: overtime_limit_fen } }
 encode! {
     enum DisagreementKind {

@@ -105,9 +105,10 @@ impl State {
                 // Whichever machine of the plant tells of it.
                 let (machine, began, ended) = (&place.machine.clone(), *began, *ended);
                 // Where the start was never told, it is known now. Format 14 looked whether anything was in hand.
-                let was_untold = match !self.has(Feature::LateUsageReports) {
-                    true => self.accounts().get(machine).is_none_or(|account| account.in_hand.is_none()),
-                    false => before.step_of(done).is_some_and(Step::is_planned),
+                let was_untold = if self.has(Feature::LateUsageReports) {
+                    before.step_of(done).is_some_and(Step::is_planned)
+                } else {
+                    self.accounts().get(machine).is_none_or(|account| account.in_hand.is_none())
                 };
                 if was_untold {
                     self.put_in_hand(machine, done, began);
@@ -151,10 +152,10 @@ impl State {
             self.forget_tallies(machine, grain);
         }
         let until = if planted(Bug::TimeCountedTwice) { account.until } else { at };
-        let lately = if !self.has(Feature::LateUsageReports) {
-            Arc::default()
-        } else {
+        let lately = if self.has(Feature::LateUsageReports) {
             account.remembering(state, until)
+        } else {
+            Arc::default()
         };
         let mut account = UsageTracker { until, lately, ..UsageTracker::clone(&account) };
         // What is over is looked at no more.
@@ -244,9 +245,10 @@ impl State {
         let Progress::Running { started_at: began, pieces_good: made } = step.progress else { return };
         let ended = self.plausible(at, began);
         self.put_down(machine, lost, ended);
-        let begun = match !self.has(Feature::LateUsageReports) {
-            true => i64::MAX,
-            false => self.pieces_in(machine, lost, ended - began).max(made.into()),
+        let begun = if self.has(Feature::LateUsageReports) {
+            self.pieces_in(machine, lost, ended - began).max(made.into())
+        } else {
+            i64::MAX
         };
         let pieces_scrapped = self.believable(&lost.0, scrapped).min(begun);
         let run_planned_s = self.run_s(machine, lost, pieces_scrapped);

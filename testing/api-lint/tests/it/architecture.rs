@@ -65,6 +65,10 @@ fn named_rules() {
 
         assert_eq!(found, Vec::<String>::new(), "name the rule in alliance/src/base/features.rs");
     }
+
+    for gate in [">= Format::NEWEST", "== Format::NEWEST", "< Format::NEWEST", "Format::PREVIOUS"] {
+        assert_eq!(lines_with("alliance/src", gate, &[]), Vec::<String>::new(), "it moves with each release");
+    }
 }
 
 #[test]

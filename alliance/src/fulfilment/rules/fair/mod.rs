@@ -63,13 +63,15 @@ impl State {
     }
 
     /// Whether a lot's booking follows the rules for fair outcomes.
+    #[cfg_attr(feature = "planted", track_caller)]
     pub fn is_fair(&self, lot: BookingId) -> bool {
-        matches!(self.regime(lot), Regime::Current | Regime::FairOnly)
+        self.regime(lot).has_fair_outcomes()
     }
 
     /// The traveller of a booking that follows them. Questions from shared rules begin here.
+    #[cfg_attr(feature = "planted", track_caller)]
     fn fair_traveller(&self, lot: BookingId) -> Option<&Arc<Traveller>> {
-        self.traveller(lot).filter(|_| self.is_fair(lot))
+        if self.is_fair(lot) { self.traveller(lot) } else { None }
     }
 
     /// The outcome record of a booking that follows them.

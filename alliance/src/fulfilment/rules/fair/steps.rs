@@ -55,7 +55,7 @@ impl State {
     ) -> Result<(), Denial> {
         use FairAction::*;
         require(matches!(party.role, Role::Buyer | Role::Member | Role::Operator), Denial::OtherParty)?;
-        let outcome = self.outcome_record(t.booking).ok_or(Denial::Frozen)?;
+        let outcome = self.outcome_record(t.booking).ok_or(Denial::BasicRules)?;
         let lot = |id| self.bookings().get(&id).ok_or(Denial::Unknown);
         let is_open = match (subject, action) {
             (Subject::Transfer(_), CorrectCount | Concede | Rule) if fault(Fault::CountIsFinal) => false,

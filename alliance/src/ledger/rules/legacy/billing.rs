@@ -9,7 +9,7 @@ use crate::ledger::*;
 use crate::orders::booking::{Booking, Progress, Status};
 use crate::orders::lots::Whole;
 use crate::overtime::Payer;
-use crate::state::State;
+use crate::state::{Regime, State};
 use crate::supplies::PricedSupplies;
 
 impl State {
@@ -18,10 +18,10 @@ impl State {
         whole: Whole<'_>,
         bill: &mut Bill,
         correction: Option<&Correction>,
-        is_fair: bool,
+        regime: Regime,
     ) {
         let id = whole.first.id;
-        let promise = promised(whole, self.ask_has_traveller(id), is_fair);
+        let promise = promised(whole, self.ask_has_traveller(id), regime.has_fair_outcomes());
         self.sign_promise(whole, bill, &promise);
 
         let due_fen = whole.delivery().map_or(promise.price_fen, |delivery| delivery.amount_due_fen);
@@ -33,8 +33,8 @@ impl State {
             self.charge_lot(lot, &mut bill.lots[index], &mut pass);
         }
 
-        self.settle_scrap(whole.lots, bill, most_fen, is_fair);
-        self.settle_delay(whole, bill, is_fair);
+        self.settle_scrap(whole.lots, bill, most_fen, regime);
+        self.settle_delay(whole, bill, regime);
 
         let is_open = whole.lots.iter().any(|lot| lot.is_open());
         let unpaid =

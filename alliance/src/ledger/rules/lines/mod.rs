@@ -9,7 +9,7 @@ mod sums;
 use super::charges::{Pass, promised, room_fen};
 use crate::ledger::*;
 use crate::orders::lots::Whole;
-use crate::state::State;
+use crate::state::{Regime, State};
 
 impl State {
     pub(super) fn settle_with_lines(
@@ -17,7 +17,7 @@ impl State {
         whole: Whole<'_>,
         bill: &mut Bill,
         correction: Option<&Correction>,
-        is_fair: bool,
+        regime: Regime,
     ) {
         let id = whole.first.id;
         let agreement = self.agreement_to_rate(bill);
@@ -33,9 +33,9 @@ impl State {
             self.charge_lot(lot, billed, &mut pass);
         }
 
-        self.settle_scrap(whole.lots, bill, most_fen, is_fair);
+        self.settle_scrap(whole.lots, bill, most_fen, regime);
         self.post_lines(whole, bill);
-        self.settle_delay(whole, bill, is_fair);
+        self.settle_delay(whole, bill, regime);
 
         bill.committed_fen = match whole.lots.iter().any(|lot| lot.is_open()) {
             true => {
