@@ -9,6 +9,7 @@ pub mod format;
 pub mod id;
 pub mod injected;
 pub(crate) mod limits;
+mod map;
 pub mod refusal;
 pub mod restoration;
 pub(crate) mod rounding;

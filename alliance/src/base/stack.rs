@@ -1,4 +1,4 @@
-//! A persistent stack. `imbl::Vector` would do, but generates far more code for each of the tables' key types.
+//! A persistent stack.
 
 use std::sync::Arc;
 

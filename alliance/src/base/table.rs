@@ -6,9 +6,10 @@
 use crate::base::digest::hash_of;
 use crate::base::encoding::{Encode, checksum};
 use crate::base::injected::{Bug, planted};
+use crate::base::map::Map;
 use crate::base::stack::Stack;
 use std::borrow::Borrow;
-use std::collections::BTreeSet;
+use std::cmp::Ordering;
 use std::hash::Hash;
 use std::ops::RangeBounds;
 
@@ -29,7 +30,7 @@ pub(crate) trait Undo {
 /// An ordered map with a running digest.
 #[derive(Clone)]
 pub struct Table<K, V> {
-    rows: imbl::OrdMap<K, Row<V>>,
+    rows: Map<K, Row<V>>,
     /// The exclusive-or of the hashes that the rows have.
     digest: u64,
     /// Every row without a hash is named here, perhaps twice; others may be, too.
@@ -54,7 +55,7 @@ struct Row<V> {
 impl<K: Ord + Clone, V: Clone> Default for Table<K, V> {
     fn default() -> Self {
         Table {
-            rows: imbl::OrdMap::new(),
+            rows: Map::new(),
             digest: 0,
             unhashed: Stack::default(),
             change: 0,
@@ -89,10 +90,11 @@ impl<K: Ord + Clone, V: Clone> Table<K, V> {
 
     /// The old and new value of each row that the present change has touched, by key.
     pub(crate) fn changed(&self) -> impl Iterator<Item = (&K, Option<&V>, Option<&V>)> {
-        let mut found: Vec<_> = self.found.iter().collect();
-        found.sort_by(|a, b| a.0.cmp(&b.0));
-        found.dedup_by(|a, b| a.0 == b.0);
-        found.into_iter().map(|(key, old)| (key, old.as_ref().map(|row| &row.value), self.get(key)))
+        let firsts = sorted_distinct(self.found.len(), &|a, b| self.found[a].0.cmp(&self.found[b].0));
+        firsts.into_iter().map(|at| {
+            let (key, old) = &self.found[at];
+            (key, old.as_ref().map(|row| &row.value), self.get(key))
+        })
     }
 
     /// The value at `key`, to be changed. O(log n).
@@ -168,7 +170,7 @@ impl<K: Ord + Clone, V: Clone> Table<K, V> {
 
     /// The first entry.
     pub fn first(&self) -> Option<(&K, &V)> {
-        self.rows.get_min().map(|(key, row)| (key, &row.value))
+        self.rows.iter().next().map(|(key, row)| (key, &row.value))
     }
 
     /// How many entries.
@@ -178,7 +180,7 @@ impl<K: Ord + Clone, V: Clone> Table<K, V> {
 
     /// Whether there is none.
     pub fn is_empty(&self) -> bool {
-        self.rows.is_empty()
+        self.rows.len() == 0
     }
 }
 
@@ -199,10 +201,14 @@ impl<K: Ord + Clone + Encode, V: Clone + Encode> Table<K, V> {
 
     /// The exclusive-or of all entries' hashes. O(rows that have no hash yet).
     pub fn checksum(&self) -> u64 {
-        let named: BTreeSet<&K> = self.unhashed.iter().collect();
-        let rows = named.into_iter().filter_map(|key| Some((key, self.rows.get(key)?)));
-        let rows = rows.filter(|(_, row)| row.hash.is_none());
-        rows.fold(self.digest, |sum, (key, row)| sum ^ checksum(&(key, &row.value)))
+        let keys: Vec<&K> = self.unhashed.iter().collect();
+        let mut sum = self.digest;
+        for at in sorted_distinct(keys.len(), &|a, b| keys[a].cmp(keys[b])) {
+            if let Some(Row { hash: None, value, .. }) = self.rows.get(keys[at]) {
+                sum ^= checksum(&(keys[at], value));
+            }
+        }
+        sum
     }
 
     /// [`Table::checksum`] without the cached row hashes. O(n).
@@ -257,6 +263,15 @@ impl<K: Ord + Clone + Encode, V: Clone + Encode> Undo for Table<K, V> {
     }
 }
 
+/// The positions in a list of `len` keys, sorted by key, with only the first of equal keys. It is not
+/// generic, so all tables share one copy of the sort.
+fn sorted_distinct(len: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
+    let mut positions: Vec<_> = (0..len).collect();
+    positions.sort_by(|&a, &b| compare(a, b));
+    positions.dedup_by(|a, b| compare(*a, *b).is_eq());
+    positions
+}
+
 /// Empties the memory of a change; of a great one no room is kept.
 fn forget<T>(found: &mut Vec<T>) {
     found.clear();
@@ -266,14 +281,14 @@ fn forget<T>(found: &mut Vec<T>) {
 /// An ordered map, or a set, that is derived from tables and has no digest.
 #[derive(Clone)]
 pub(crate) struct Index<K, V = ()> {
-    rows: imbl::OrdMap<K, V>,
+    rows: Map<K, V>,
     /// What the change that is being made has found, in order.
     found: Vec<(K, Option<V>)>,
 }
 
 impl<K: Ord + Clone, V: Clone> Default for Index<K, V> {
     fn default() -> Self {
-        Index { rows: imbl::OrdMap::new(), found: Vec::new() }
+        Index { rows: Map::new(), found: Vec::new() }
     }
 }
 
@@ -294,11 +309,11 @@ impl<K: Ord + Clone, V: Clone> Index<K, V> {
     }
 
     pub(crate) fn keys(&self) -> impl Iterator<Item = &K> {
-        self.rows.keys()
+        self.rows.iter().map(|(key, _)| key)
     }
 
     pub(crate) fn values(&self) -> impl Iterator<Item = &V> {
-        self.rows.values()
+        self.rows.iter().map(|(_, value)| value)
     }
 
     pub(crate) fn range(&self, keys: impl RangeBounds<K>) -> impl DoubleEndedIterator<Item = &K> {
@@ -307,7 +322,7 @@ impl<K: Ord + Clone, V: Clone> Index<K, V> {
 
     /// The first key.
     pub(crate) fn first(&self) -> Option<&K> {
-        self.rows.get_min().map(|(key, _)| key)
+        self.rows.iter().next().map(|(key, _)| key)
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -318,7 +333,7 @@ impl<K: Ord + Clone, V: Clone> Index<K, V> {
 /// As they are, however they came to be so.
 impl<K: Ord, V: PartialEq> PartialEq for Index<K, V> {
     fn eq(&self, other: &Self) -> bool {
-        self.rows == other.rows
+        self.rows.iter().eq(other.rows.iter())
     }
 }
 
