@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use std::num::NonZero;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
-use tokio::sync::{AcquireError, Semaphore};
+use tokio::sync::{AcquireError, OwnedSemaphorePermit, Semaphore};
 
 /// Most waiting and running tasks of one kind per caller; more fail with `Overloaded`.
 pub const TURNS_MAX: usize = 1024;
@@ -82,6 +82,17 @@ impl Turns {
         caller: Caller,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Failure> {
+        let turn = self.wait_for_turn(kind, caller).await?;
+        let done = self.offload.run(move || {
+            // The work holds the permits, because it continues if the caller disconnects.
+            let _turn = turn;
+            work()
+        });
+        done.await.map_err(|_| Failure::Unknown)
+    }
+
+    /// Not generic, so that it is compiled once for all callers.
+    async fn wait_for_turn(&self, kind: Work, caller: Caller) -> Result<[OwnedSemaphorePermit; 3], Failure> {
         let queue = &self.queues[kind as usize];
         let limits = || CallerLimits {
             admitted: Arc::new(Semaphore::new(TURNS_MAX)),
@@ -92,17 +103,12 @@ impl Turns {
         let admitted = admitted.try_acquire_owned().map_err(|_| Failure::Overloaded)?;
         let turn = async {
             let queued = queued.acquire_owned().await?;
-            Ok::<_, AcquireError>((queue.running.clone().acquire_owned().await?, queued, admitted))
+            Ok::<_, AcquireError>([queue.running.clone().acquire_owned().await?, queued, admitted])
         };
         let Ok(Ok(turn)) = tokio::time::timeout(queue.wait_max, turn).await else {
             return Err(Failure::Overloaded);
         };
-        let done = self.offload.run(move || {
-            // The work holds the permits, because it continues if the caller disconnects.
-            let _turn = turn;
-            work()
-        });
-        done.await.map_err(|_| Failure::Unknown)
+        Ok(turn)
     }
 
     /// The most waiting and running tasks of one kind that any caller has. O(callers seen so far).

@@ -5,6 +5,7 @@ macro_rules! operations {
         $name:ident $method:ident($request:ident) -> $response:ident,
             [$($role:ident $(($($duty:ident)|+))?),*], $runs:ident $handlers:tt $(, at |$asked:tt| $target:expr)?;
     )*})*) => {
+        use super::call::boxed;
         use super::row::Operation;
         use super::{Core, forward, stream::Answers, transport};
         use futures::future::BoxFuture;
@@ -67,22 +68,22 @@ macro_rules! operations {
     (@streams_requests $other:ident) => { false };
 
     (@on_leader leader($handler:path)) => {
-        Some(|core, caller, bytes| Box::pin(forward::answer(core, caller, bytes, $handler)))
+        Some(|core, caller, bytes| forward::answer(core, caller, bytes, boxed!($handler)))
     };
     (@on_leader leader_or_local($leader:path, $local:path)) => { operations!(@on_leader leader($leader)) };
     (@on_leader $other:ident $handlers:tt) => { None };
 
     (@method $path:expr, $method:ident, $in:ty, $out:ty, leader($handler:path)) => {
-        operations!(@fn $method, $in, $out, |core, request| core.led($path, request, $handler));
+        operations!(@fn $method, $in, $out, |core, request| core.led($path, request, boxed!($handler)));
     };
     (@method $path:expr, $method:ident, $in:ty, $out:ty, local($handler:path)) => {
-        operations!(@fn $method, $in, $out, |core, request| core.local($path, request, $handler));
+        operations!(@fn $method, $in, $out, |core, request| core.local($path, request, boxed!($handler)));
     };
     (@method $path:expr, $method:ident, $in:ty, $out:ty, leader_or_local($leader:path, $local:path)) => {
-        operations!(@fn $method, $in, $out, |core, request| async move {
+        operations!(@fn $method, $in, $out, |core, request| {
             match request.get_ref().consistency.is_some_and(|asked| asked.serializable) {
-                true => core.local($path, request, $local).await,
-                false => core.led($path, request, $leader).await,
+                true => core.local($path, request, boxed!($local)),
+                false => core.led($path, request, boxed!($leader)),
             }
         });
     };
@@ -91,16 +92,18 @@ macro_rules! operations {
         operations!(@fn $method, $in, Answers<$out>, |core, request| core.local($path, request, operations!(@revocable $handler)));
     };
     (@method $path:expr, $method:ident, $in:ty, $out:ty, upload($handler:path)) => {
-        operations!(@fn $method, Streaming<$in>, $out, |core, request| core.admitted($path, request, $handler));
+        operations!(@fn $method, Streaming<$in>, $out, |core, request| Box::pin(core.admitted($path, request, $handler)));
     };
     (@method $path:expr, $method:ident, $in:ty, $out:ty, duplex($handler:path, $stream:ident)) => {
         type $stream = Answers<$out>;
-        operations!(@fn $method, Streaming<$in>, Answers<$out>, |core, request| core.admitted($path, request, operations!(@revocable $handler)));
+        operations!(@fn $method, Streaming<$in>, Answers<$out>, |core, request| {
+            Box::pin(core.admitted($path, request, operations!(@revocable $handler)))
+        });
     };
     (@revocable $handler:path) => {
-        |core: Core, caller, request| async move {
+        |core: Core, caller, request| Box::pin(async move {
             $handler(core.clone(), caller, request).await.map(|answers| core.until_access_ends(answers))
-        }
+        })
     };
 
     // What `async_trait` makes of an `async fn`; it cannot look inside a macro call.
@@ -112,7 +115,7 @@ macro_rules! operations {
         {
             // rustc caches proofs of `Send` per set of `where` clauses. Without any, all methods share one proof.
             fn call($core: &Core, $request: Request<$in>) -> BoxFuture<'_, Result<Response<$out>, Status>> {
-                Box::pin($body)
+                $body
             }
             call(self, $request)
         }

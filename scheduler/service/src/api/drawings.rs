@@ -1,6 +1,7 @@
 //! `DrawingService`, and who may read a drawing.
 
 use super::booking::read_id;
+use super::call::boxed;
 use super::drawing_readers::{NOTE_READER, note_reader};
 use super::enquiry_view;
 use super::shop_floor::assigned_steps;
@@ -89,7 +90,7 @@ impl Core {
             // The buyer learns of every reader, so the download waits for its record.
             let act: stored::Act =
                 Act { files: vec![drawing.clone()], ..Act::new(id, Action::OpenDrawing, *job) }.wire();
-            Box::pin(self.on_leader(NOTE_READER, (caller, None), false, act, note_reader)).await?;
+            Box::pin(self.on_leader(NOTE_READER, caller, act, boxed!(note_reader))).await?;
         }
         let content = self.drawing_store()?.get(owner, drawing).await?.ok_or_else(|| {
             let message = msg!("drawing-missing", "the store lacks {name:?}; ask the operator to run `millpool doctor` and restore the file, or the buyer to upload it again", name = drawing.name);

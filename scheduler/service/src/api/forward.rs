@@ -1,15 +1,16 @@
 //! Forwarding a request to the leader, and executing a forwarded request.
 
+use super::call::{Handler, Pending, boxed};
 use super::path;
 use super::status::failed;
 use super::{Core, Operation, reasons, sign_in};
 use crate::consensus::{Forward, ForwardFailed, NodeId};
 use crate::wire::registry;
+use bytes::Bytes;
 use millpool_alliance::command::Caller;
 use millpool_alliance::remote::VALID_MAX_S;
-use millpool_proto::{state::v1 as state, v1};
+use millpool_proto::{encoded, state::v1 as state, v1};
 use prost::Message;
-use std::future::Future;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tonic::{Code, Status};
@@ -24,13 +25,13 @@ pub(super) fn request(
     caller: &Caller,
     token: Option<[u8; 32]>,
     path: &str,
-    message: &impl Message,
+    message: Vec<u8>,
     in_doubt: bool,
 ) -> v1::ForwardRequest {
     v1::ForwardRequest {
         principal: registry::caller(caller).encode_to_vec().into(),
         method: path.to_owned(),
-        request: message.encode_to_vec().into(),
+        request: message.into(),
         deadline_ms: patience(path).as_millis() as u32,
         in_doubt,
         token_sha256: token.map(|sha256| sha256.to_vec().into()).unwrap_or_default(),
@@ -47,11 +48,11 @@ fn patience(path: &str) -> Duration {
     }
 }
 
-/// The answer, or the error that the client is to see.
-pub(super) fn read_response<A: Message + Default>(response: v1::ForwardResponse) -> Result<A, Status> {
+/// The encoded answer, or the error that the client is to see.
+pub(super) fn read_response(response: v1::ForwardResponse) -> Result<Bytes, Status> {
     use v1::forward_response::Result as Wire;
     match response.result {
-        Some(Wire::Response(bytes)) => A::decode(bytes).map_err(|e| Status::internal(e.to_string())),
+        Some(Wire::Response(bytes)) => Ok(bytes),
         Some(Wire::Error(e)) => Err(Status::with_details(Code::from(e.code), e.message, e.details)),
         None => Err(Status::internal("the leader's response is empty")),
     }
@@ -67,9 +68,10 @@ impl Core {
     ) -> Result<Result<A, Status>, String> {
         let request = v1::ForwardRequest {
             deadline_ms: deadline.as_millis() as u32,
-            ..request(&super::operator(), None, method, &(), false)
+            ..request(&super::operator(), None, method, Vec::new(), false)
         };
-        self.consensus.forward(node, request).await.map(read_response).map_err(|failed| match failed {
+        let decode = |response| encoded::decode(read_response(response)?);
+        self.consensus.forward(node, request).await.map(decode).map_err(|failed| match failed {
             ForwardFailed::NotSent { reason, .. } | ForwardFailed::Unknown { reason, .. } => reason,
             other => other.to_string(),
         })
@@ -130,16 +132,16 @@ async fn execute(core: Core, request: v1::ForwardRequest) -> Result<Vec<u8>, Sta
     // Not a public RPC: the other node has checked the person's password or session.
     if request.method == sign_in::STORE_PERSON {
         core.must_lead()?;
-        return answer(core, caller, request.request, sign_in::store_person).await;
+        return answer(core, caller, request.request, boxed!(sign_in::store_person)).await;
     }
     if request.method == sign_in::STORE_PROFILE {
         core.must_lead()?;
-        return answer(core, caller, request.request, sign_in::store_profile).await;
+        return answer(core, caller, request.request, boxed!(sign_in::store_profile)).await;
     }
     // Nor is this: the other node has admitted the caller to a download.
     if request.method == super::drawing_readers::NOTE_READER {
         core.must_lead()?;
-        return answer(core, caller, request.request, super::drawing_readers::note_reader).await;
+        return answer(core, caller, request.request, boxed!(super::drawing_readers::note_reader)).await;
     }
     core.must_lead()?;
     let now = core.clock.now_s();
@@ -156,18 +158,15 @@ async fn execute(core: Core, request: v1::ForwardRequest) -> Result<Vec<u8>, Sta
 }
 
 /// Runs a handler on an encoded request.
-pub(super) async fn answer<Q, A, F, Fut>(
+pub(super) fn answer<Q: Message + Default, A: Message + 'static>(
     core: Core,
     caller: Caller,
-    bytes: bytes::Bytes,
-    local: F,
-) -> Result<Vec<u8>, Status>
-where
-    Q: Message + Default,
-    A: Message,
-    F: Fn(Core, Caller, Q) -> Fut,
-    Fut: Future<Output = Result<A, Status>>,
-{
-    let message = Q::decode(bytes).map_err(|e| Status::invalid_argument(e.to_string()))?;
-    local(core, caller, message).await.map(|answer| answer.encode_to_vec())
+    bytes: Bytes,
+    handler: Handler<Q, A>,
+) -> Pending<'static, Vec<u8>> {
+    let response = match Q::decode(bytes) {
+        Ok(request) => handler(core, caller, request),
+        Err(e) => return Box::pin(std::future::ready(Err(Status::invalid_argument(e.to_string())))),
+    };
+    Box::pin(async move { Ok(response.await?.encode_to_vec()) })
 }

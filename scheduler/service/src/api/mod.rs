@@ -16,6 +16,7 @@ mod background;
 mod billing;
 mod booking;
 mod booking_watch;
+mod call;
 mod capacity;
 mod catalogue;
 mod clocks;

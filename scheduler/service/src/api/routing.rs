@@ -1,5 +1,6 @@
 //! Where a request runs: on this node, or on the leader with retries through an election.
 
+use super::call::{AnyResponse, Call, Handler, LeaderCall, Pending, TypedCall, downcast};
 use super::status::{self, failed, reason, reasons, refused};
 use super::{
     Core, IN_DOUBT, LEADER_WAIT, MESSAGE_BYTES_MAX, ORDER_LIST_BYTES_MAX, OWN_CHANGE_BYTES_MAX, forward, path,
@@ -12,7 +13,8 @@ use millpool_proto::v1::{ForwardRequest, ForwardResponse};
 use std::future::Future;
 use std::time::Duration;
 use tokio::time::Instant;
-use tonic::{Code, Request, Response, Status};
+use tonic::metadata::MetadataMap;
+use tonic::{Code, Extensions, Request, Response, Status};
 
 /// The writes that carry no request id.
 const WITHOUT_ID: [&str; 3] = [path::AddNode, path::RemoveNode, path::TransferLeader];
@@ -22,49 +24,72 @@ const LAST_ANSWERS: Duration = Duration::from_millis(100);
 
 impl Core {
     /// Answers here if this node leads, else passes the request on to the leader.
-    pub(super) async fn led<Q, A, F, Fut>(
+    pub(super) fn led<Q, A>(
         &self,
         path: &'static str,
         request: Request<Q>,
-        local: F,
-    ) -> Result<Response<A>, Status>
+        handler: Handler<Q, A>,
+    ) -> Pending<'_, Response<A>>
     where
-        Q: prost::Message + Clone + Default + 'static,
-        A: prost::Message + Default,
-        F: Fn(Core, Caller, Q) -> Fut,
-        Fut: Future<Output = Result<A, Status>>,
+        Q: prost::Message + Clone + 'static,
+        A: prost::Message + Default + 'static,
     {
-        let begun = Instant::now();
-        let (core, caller) = self.enter(path, request.metadata()).await?;
-        let was_tried = request.metadata().contains_key(IN_DOUBT);
-        let message = request.into_inner();
-        check_length(path, message.encoded_len())?;
-        core.check_plant(path, &caller, &message).await?;
-        let answer = core.on_leader(path, (&caller, core.token()), was_tried, message, local).await;
-        observe(path, begun, answer.as_ref().map_or_else(Status::code, |_| Code::Ok));
-        answer.map(Response::new)
+        let (metadata, _, request) = request.into_parts();
+        respond(self.admit_to_leader(path, metadata, Box::new(TypedCall { request, handler })))
+    }
+
+    fn admit_to_leader(
+        &self,
+        path: &'static str,
+        metadata: MetadataMap,
+        call: Box<dyn LeaderCall>,
+    ) -> Pending<'_> {
+        Box::pin(async move {
+            let begun = Instant::now();
+            let (core, caller) = self.enter(path, &metadata).await?;
+            let was_tried = metadata.contains_key(IN_DOUBT);
+            drop(metadata);
+            core.check_call(path, &caller, &*call).await?;
+
+            let answer = core.retry_on_leader(path, (&caller, core.token()), was_tried, &*call).await;
+            observe(path, begun, answer.as_ref().map_or_else(Status::code, |_| Code::Ok));
+            answer
+        })
+    }
+
+    async fn check_call(&self, path: &str, caller: &Caller, call: &dyn Call) -> Result<(), Status> {
+        check_length(path, call.request_bytes())?;
+        self.check_plant(path, caller, call.request()).await
+    }
+
+    /// Runs an internal request on the leader, for a caller whom this node has admitted.
+    pub(super) async fn on_leader<Q, A>(
+        &self,
+        path: &'static str,
+        caller: &Caller,
+        request: Q,
+        handler: Handler<Q, A>,
+    ) -> Result<A, Status>
+    where
+        Q: prost::Message + Clone + 'static,
+        A: prost::Message + Default + 'static,
+    {
+        self.retry_on_leader(path, (caller, None), false, &TypedCall { request, handler }).await.map(downcast)
     }
 
     /// Runs an admitted request on the leader, and retries through an election.
-    pub(super) async fn on_leader<Q, A, F, Fut>(
+    async fn retry_on_leader(
         &self,
         path: &'static str,
         admitted: (&Caller, Option<[u8; 32]>),
         was_tried: bool,
-        message: Q,
-        local: F,
-    ) -> Result<A, Status>
-    where
-        Q: prost::Message + Clone + Default,
-        A: prost::Message + Default,
-        F: Fn(Core, Caller, Q) -> Fut,
-        Fut: Future<Output = Result<A, Status>>,
-    {
+        call: &dyn LeaderCall,
+    ) -> Result<AnyResponse, Status> {
         let begun = Instant::now();
         let mut in_doubt = false;
         loop {
             let core = Core { planner: self.planner.doubting(was_tried || in_doubt), ..self.clone() };
-            let answer = core.led_once(path, admitted, &message, &local).await;
+            let answer = core.led_once(path, admitted, call).await;
             match &answer {
                 // Look again who leads.
                 Err(status) if begun.elapsed() < LEADER_WAIT && may_repeat(path, status) => {
@@ -76,25 +101,20 @@ impl Core {
         }
     }
 
-    async fn led_once<Q, A, F, Fut>(
+    async fn led_once(
         self,
         path: &'static str,
         (caller, token): (&Caller, Option<[u8; 32]>),
-        message: &Q,
-        local: &F,
-    ) -> Result<A, Status>
-    where
-        Q: prost::Message + Clone + Default,
-        A: prost::Message + Default,
-        F: Fn(Core, Caller, Q) -> Fut,
-        Fut: Future<Output = Result<A, Status>>,
-    {
+        call: &dyn LeaderCall,
+    ) -> Result<AnyResponse, Status> {
         let leadership = self.consensus.leadership();
         match leadership.leader {
-            _ if leadership.is_ready => local(self, caller.clone(), message.clone()).await,
+            _ if leadership.is_ready => call.run(self, caller.clone()).await,
             Some(leader) if leader.node_id != self.consensus.node_id() => {
-                let request = forward::request(caller, token, path, message, self.planner.in_doubt());
-                forward::read_response(self.ask_leader(leader.node_id, path, request).await?)
+                let request =
+                    forward::request(caller, token, path, call.encode_request(), self.planner.in_doubt());
+                let response = self.ask_leader(leader.node_id, path, request).await?;
+                call.decode_response(forward::read_response(response)?)
             }
             _ => Err(failed(
                 Code::Unavailable,
@@ -105,7 +125,7 @@ impl Core {
         }
     }
 
-    /// Forwards a request. It is not generic, so it is compiled once for all RPCs.
+    /// Forwards a request.
     async fn ask_leader(
         &self,
         leader: NodeId,
@@ -135,23 +155,27 @@ impl Core {
     }
 
     /// Answers a read on this node.
-    pub(super) async fn local<Q, A, F, Fut>(
+    pub(super) fn local<Q, A>(
         &self,
         path: &'static str,
         request: Request<Q>,
-        local: F,
-    ) -> Result<Response<A>, Status>
+        handler: Handler<Q, A>,
+    ) -> Pending<'_, Response<A>>
     where
         Q: prost::Message + 'static,
-        F: FnOnce(Core, Caller, Q) -> Fut,
-        Fut: Future<Output = Result<A, Status>>,
+        A: Send + 'static,
     {
-        let checked = |core: Core, caller: Caller, message: Q| async move {
-            check_length(path, message.encoded_len())?;
-            core.check_plant(path, &caller, &message).await?;
-            local(core, caller, message).await
+        let (metadata, _, request) = request.into_parts();
+        respond(self.admit_here(path, metadata, Box::new(TypedCall { request, handler })))
+    }
+
+    fn admit_here(&self, path: &'static str, metadata: MetadataMap, call: Box<dyn Call>) -> Pending<'_> {
+        let checked = move |core: Core, caller: Caller, ()| async move {
+            core.check_call(path, &caller, &*call).await?;
+            call.run_once(core, caller).await
         };
-        self.admitted(path, request, checked).await
+        let request = Request::from_parts(metadata, Extensions::new(), ());
+        Box::pin(async move { self.admitted(path, request, checked).await.map(Response::into_inner) })
     }
 
     /// Runs a request of any kind on this node, if its caller may make it.
@@ -175,6 +199,10 @@ impl Core {
         observe(path, begun, answer.as_ref().map_or_else(Status::code, |_| Code::Ok));
         answer.map(Response::new)
     }
+}
+
+fn respond<A: 'static>(response: Pending<'_>) -> Pending<'_, Response<A>> {
+    Box::pin(async move { Ok(Response::new(downcast(response.await?))) })
 }
 
 /// Refuses a request of more `bytes` than its RPC takes.

@@ -3,6 +3,7 @@
 //! These are not RPCs: only the web listener calls them, and it throttles them.
 
 use super::access::{SESSION_PREFIX, fresh_token, hash, read_side, session_ended};
+use super::call::boxed;
 use super::status::{self, failed_with, reason, reasons, refused};
 use super::{Core, operator, password};
 use crate::wire::{Mapped, people as wire, registry, required};
@@ -405,9 +406,9 @@ impl Core {
         if profile.is_some() {
             self.applied().require(Feature::CompanyAccess, "two-step sign-in").map_err(|r| refused(&r))?;
             let put = stored::PutProfile { person: Some(wire::stored(person)), profile: profile.wire() };
-            return self.on_leader(STORE_PROFILE, (&operator(), None), false, put, store_profile).await;
+            return self.on_leader(STORE_PROFILE, &operator(), put, boxed!(store_profile)).await;
         }
-        self.on_leader(STORE_PERSON, (&operator(), None), false, wire::stored(person), store_person).await
+        self.on_leader(STORE_PERSON, &operator(), wire::stored(person), boxed!(store_person)).await
     }
 }
 
