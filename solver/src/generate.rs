@@ -9,6 +9,7 @@ use crate::model::{
     Calendar, Instance, Job, Machine, Malformed, Mode, Objective, Op, SetupMatrix, Shop, Tick,
 };
 use crate::runtime::Random;
+use crate::sort::CompactSort;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
 use rand::{RngExt as _, SeedableRng as _};
@@ -160,6 +161,6 @@ fn op(rng: &mut StdRng, shop: &Shop, speeds: &[f64], class: usize, minutes: f64)
         Mode { machine, duration, cost, charge: cost, ..Mode::default() }
     };
     let mut modes: Vec<Mode> = able.sample(rng, count).map(mode).collect();
-    modes.sort_by_key(|mode| mode.machine);
+    modes.compact_sort_by_key(|mode| mode.machine);
     Op { family: rng.random_range(0..FAMILIES), splittable: false, modes, ..Op::default() }
 }

@@ -47,6 +47,7 @@ mod runtime;
 mod schedule;
 mod search;
 mod solve;
+mod sort;
 mod verify;
 
 pub use bound::{ClassPrices, Prices};

@@ -2,6 +2,7 @@
 
 use super::simulator::{Outcome, Simulator};
 use crate::plant::Groups;
+use crate::sort::CompactSort;
 
 /// A group with less of the total value is no bottleneck, unless it is the first.
 const SHARE_MIN: f64 = 0.02;
@@ -46,7 +47,7 @@ fn rank(groups: &Groups, values: &[f64]) -> Vec<Bottleneck> {
         .map(|(group, value)| Bottleneck { machines: group.machines.clone(), share: value / total })
         .collect();
 
-    ranked.sort_by(|a, b| b.share.total_cmp(&a.share));
+    ranked.compact_sort_by(|a, b| b.share.total_cmp(&a.share));
     ranked.truncate(ranked.partition_point(|bottleneck| bottleneck.share >= SHARE_MIN).max(1));
     ranked
 }

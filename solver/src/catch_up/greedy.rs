@@ -7,6 +7,7 @@ use super::{Package, Remedies};
 use crate::model::{Fen, Problem};
 use crate::runtime::Options;
 use crate::solve::SolveError;
+use crate::sort::CompactSort;
 
 /// The iterations with which each pass's choice is planned again.
 const ITERATIONS: u64 = 500;
@@ -34,7 +35,7 @@ pub fn simulating_greedy(
             return simulator.package(current);
         }
 
-        paying.sort_by(|a, b| b.0.total_cmp(&a.0));
+        paying.compact_sort_by(|a, b| b.0.total_cmp(&a.0));
         for (_, remedy) in paying {
             current = with_remedy(&simulator, &current, remedy, value).unwrap_or(current);
         }

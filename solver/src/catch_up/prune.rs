@@ -4,6 +4,7 @@ use super::simulator::{Choice, Outcome, Simulator};
 use crate::list::Stint;
 use crate::model::{Assignment, Fen};
 use crate::plant::Supply;
+use crate::sort::CompactSort;
 use crate::verify::verify_problem;
 
 /// Up to this many remedies are tried one by one.
@@ -22,7 +23,7 @@ impl Simulator<'_> {
         let mut outcome =
             if candidates.len() > FEW_CANDIDATES { self.without_idle_shifts(outcome) } else { outcome };
         let mut pending: Vec<usize> = candidates.intersection(&outcome.choice).copied().collect();
-        pending.sort_by_key(|&remedy| self.remedies[remedy].cost);
+        pending.compact_sort_by_key(|&remedy| self.remedies[remedy].cost);
 
         let mut count = pending.len().div_ceil(4);
         while !pending.is_empty() && self.spend(stint) {

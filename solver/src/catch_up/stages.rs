@@ -6,6 +6,7 @@ use super::rescue::AllowedRemedies;
 use super::simulator::{Choice, Outcome, Simulator};
 use crate::model::{Fen, Tick};
 use crate::solve::SolveError;
+use crate::sort::CompactSort;
 
 /// The shares of the capacity for which the complete package is chosen, and the share for partial ones.
 const UTILISATIONS: [f64; 2] = [0.95, 0.9];
@@ -179,7 +180,7 @@ impl Stages<'_> {
     /// The cheapest, a middle and the most punctual of the outcomes that no other beats.
     fn offered(&self) -> Vec<&Outcome> {
         let mut front: Vec<&Outcome> = self.outcomes.iter().chain([&self.base]).collect();
-        front.sort_by_key(|outcome| {
+        front.compact_sort_by_key(|outcome| {
             (outcome.cost, outcome.late_jobs.len(), outcome.choice.len(), outcome.lateness)
         });
         front.dedup_by(|costlier, kept| costlier.late_jobs.len() >= kept.late_jobs.len());

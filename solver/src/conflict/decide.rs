@@ -6,6 +6,7 @@ use super::overload::{self, Overload};
 use crate::model::{Fixed, Instance, Job, SetupMatrix, Shop, Step, Tick};
 use crate::place::Placer;
 use crate::search::{Search, State, greedy};
+use crate::sort::CompactSort;
 
 /// The most operations that are enumerated.
 const ENUMERATED_MAX: usize = 64;
@@ -131,7 +132,7 @@ fn only(instance: &Instance, jobs: &[usize]) -> (Instance, Vec<usize>) {
 fn inserted(small: &Instance, limits: &Limits<'_>) -> Option<Vec<Vec<Fixed>>> {
     let usual = greedy::insertion_order(small);
     let mut by_deadline = usual.clone();
-    by_deadline.sort_by_key(|&j| small.jobs[j].deadline.unwrap_or(Tick::MAX));
+    by_deadline.compact_sort_by_key(|&j| small.jobs[j].deadline.unwrap_or(Tick::MAX));
     [usual, by_deadline].iter().find_map(|order| {
         let mut state = State::load(small, greedy::frozen_chains(small));
         let mut placer = Placer::default();

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use super::Limits;
 use crate::model::{Instance, Job, Tick, windows};
+use crate::sort::CompactSort;
 
 /// Machine sets looked at in one search.
 const SETS_MAX: usize = 128;
@@ -130,7 +131,7 @@ fn overload_on(
     mut demands: Vec<&Demand>,
     limits: &Limits<'_>,
 ) -> Option<Overload> {
-    demands.sort_by_key(|d| d.until);
+    demands.compact_sort_by_key(|d| d.until);
     let open_until = |t: Tick| -> Tick {
         machines.iter().map(|&m| instance.shop.machines[m].calendar.open_until(t)).sum()
     };

@@ -2,6 +2,7 @@
 
 use crate::format::Clock;
 use crate::model::{Assignment, Dag, Instance, Plan, Problem, Run, Tick, heads};
+use crate::sort::CompactSort;
 
 /// Most operations listed.
 const LISTED_MAX: usize = 30;
@@ -51,7 +52,7 @@ impl<'a> Timetable<'a> {
     fn new(instance: &'a Instance, dag: &'a Dag, plan: &Plan) -> Timetable<'a> {
         let (mut placed, mut lasts) = (vec![None; dag.len()], vec![None; instance.shop.machines.len()]);
         let mut assignments = plan.assignments.clone();
-        assignments.sort_by_key(|a| (a.start, a.end));
+        assignments.compact_sort_by_key(|a| (a.start, a.end));
         for a in assignments {
             if let Some(o) =
                 dag.find(a.job, a.op).filter(|&o| dag.op(instance, o).mode_on(a.machine).is_some())

@@ -10,6 +10,7 @@ use super::relax::{Case, Constraint};
 use super::{Goal, Outcome, cheapest};
 use crate::model::{Calendar, Fen, Placement, Tick};
 use crate::place::Placer;
+use crate::sort::CompactSort;
 
 /// How many ways in which others could give up their places are tried.
 const WAYS_MAX: usize = 8;
@@ -85,7 +86,7 @@ pub(super) fn relaxations(base: &Case<'_>, goal: Goal, placer: &mut Placer) -> V
     if found.is_empty() {
         found.extend(finder.terms());
     }
-    found.sort_by_key(|r| (r.outcome.cost, r.outcome.completion));
+    found.compact_sort_by_key(|r| (r.outcome.cost, r.outcome.completion));
     found
 }
 
@@ -235,7 +236,7 @@ impl<'a> Finder<'_, 'a> {
         let count = |others: &BTreeSet<u32>| others.iter().filter(|job| promised(job)).count();
         let mut ways: Vec<BTreeSet<u32>> =
             front.iter().flat_map(|p| [0, 1].map(|around| self.in_the_way(p, around))).collect();
-        ways.sort_by_key(|others| (count(others), others.len()));
+        ways.compact_sort_by_key(|others| (count(others), others.len()));
         ways.dedup();
         for others in ways.into_iter().take(WAYS_MAX) {
             let mut case = self.base.clone();

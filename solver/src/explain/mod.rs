@@ -21,6 +21,7 @@ use crate::model::{Dag, Fen, Instance, Job, Malformed, Placement, Plan, Problem,
 use crate::place::Placer;
 use crate::schedule::{Lines, Occupation};
 use crate::search::State;
+use crate::sort::CompactSort;
 use machines::Stands;
 use relax::Case;
 
@@ -336,7 +337,7 @@ fn charge(instance: &Instance, job: usize, steps: &[Step]) -> Fen {
 /// A front with one place more: those that none dominates, earliest first.
 pub fn with_place(mut front: Vec<Placement>, place: Option<&Placement>) -> Vec<Placement> {
     front.extend(place.cloned());
-    front.sort_by_key(|p| (p.completion, p.cost));
+    front.compact_sort_by_key(|p| (p.completion, p.cost));
     let mut least = Fen::MAX;
     front.retain(|p| {
         let cheaper = p.cost < least;

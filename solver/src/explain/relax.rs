@@ -9,6 +9,7 @@ use super::{Ends, Verdict};
 use crate::model::{Calendar, Fen, Instance, Job, Placement, SetupMatrix, Shop, Tick};
 use crate::place::{Cost, Placer, Query};
 use crate::schedule::{Lines, Occupation};
+use crate::sort::CompactSort;
 
 /// What may bind a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -207,6 +208,6 @@ pub(super) fn each_relaxed(
         let merit = merit(verdict, &front);
         ranked.push((merit, Relaxed { constraint, ends: Ends::of(&front), helps: merit < stands }));
     }
-    ranked.sort_by_key(|(merit, relaxed)| (!relaxed.helps, *merit, relaxed.constraint));
+    ranked.compact_sort_by_key(|(merit, relaxed)| (!relaxed.helps, *merit, relaxed.constraint));
     ranked.into_iter().map(|(_, relaxed)| relaxed).collect()
 }

@@ -8,6 +8,7 @@ use std::fmt::Write;
 use super::printable::printable;
 use crate::model::{Assignment, Instance, Objective, Plan, Tick};
 use crate::schedule::{Occupation, raw_occupation};
+use crate::sort::CompactSort;
 
 const LEFT: f64 = 168.0;
 const RIGHT: f64 = 28.0;
@@ -246,7 +247,7 @@ impl<'a> Chart<'a> {
         let mut lines: Vec<Vec<&Assignment>> = vec![Vec::new(); self.tops.len()];
         plan.assignments.iter().for_each(|a| lines[a.machine].push(a));
         for (m, line) in lines.iter_mut().enumerate() {
-            line.sort_by_key(|a| (a.start, a.end));
+            line.compact_sort_by_key(|a| (a.start, a.end));
             let mut family = None;
             for a in line.iter() {
                 let next = self.instance.jobs[a.job].ops[a.op].family;

@@ -1,5 +1,6 @@
 //! Independent components: groups of jobs that share no machine or resource, so that their costs add up.
 
+use crate::sort::CompactSort;
 use std::collections::BTreeMap;
 
 use super::instance::Instance;
@@ -25,7 +26,7 @@ pub(crate) fn connected_components<M: IntoIterator<Item = usize>>(
     let mut groups = BTreeMap::<usize, Vec<usize>>::new();
     (0..jobs).for_each(|j| groups.entry(root(&mut parents, j)).or_default().push(j));
     let mut groups: Vec<_> = groups.into_values().collect();
-    groups.sort_by_key(Vec::len);
+    groups.compact_sort_by_key(Vec::len);
     groups
 }
 

@@ -10,6 +10,7 @@ use super::sweep::TOLERANCE;
 use crate::list::{Draft, Stint};
 use crate::model::{Fen, Tick};
 use crate::runtime::{Random, Timer};
+use crate::sort::CompactSort;
 
 /// Passes over the known columns after each pricing.
 const PASSES: usize = 6;
@@ -132,7 +133,7 @@ impl<'a> Master<'a> {
             return;
         }
 
-        columns.sort_by(|a, b| b.weight.total_cmp(&a.weight));
+        columns.compact_sort_by(|a, b| b.weight.total_cmp(&a.weight));
         let kept: f64 = columns[..most].iter().map(|column| column.weight).sum();
         for (rank, column) in columns.iter_mut().enumerate() {
             let weight = if rank < most { column.weight / kept } else { 0.0 };

@@ -4,6 +4,7 @@ use super::state::State;
 use crate::model::{Chain, Fen, Fixed, Instance, Job, Mode, Op, Plan, Step, Tick};
 use crate::place::Placer;
 use crate::schedule::{Key, Lines, Occupation, Span};
+use crate::sort::CompactSort;
 
 /// Jobs inserted between two calls of `stop`.
 const JOBS_PER_CHECK: usize = 16;
@@ -19,7 +20,7 @@ pub(crate) fn first_come_chains(instance: &Instance, stop: &dyn Fn() -> bool) ->
     let mut lines = Lines::new(&instance.shop);
     let mut chains = vec![None; instance.jobs.len()];
     let mut order: Vec<usize> = (0..instance.jobs.len()).collect();
-    order.sort_by_key(|&j| (instance.jobs[j].release, instance.jobs[j].due));
+    order.compact_sort_by_key(|&j| (instance.jobs[j].release, instance.jobs[j].due));
     for (i, j) in order.into_iter().enumerate() {
         if i.is_multiple_of(JOBS_PER_CHECK) && stop() {
             break;
