@@ -1,1 +1,98 @@
-//! Inverted gates.
+//! Inverting any format or regime gate of the state machine must fail a test.
+
+use crate::logs::{Log, recorded_logs};
+use millpool_alliance::internals::{Gate, invert_gate, take_asked_gates};
+use std::collections::BTreeMap;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::{Path, PathBuf};
+
+/// The functions whose gate no recorded log can show, each with the test that fails in its place.
+const TESTED_ELSEWHERE: &[(&str, &str)] = &[];
+
+/// What a gate looks like in the source.
+const GATE_CALLS: [&str; 4] = [".has(Feature::", "self.require(", ".applies(", ".regime("];
+
+#[derive(Debug)]
+struct SourceGate {
+    file: PathBuf,
+    line: u32,
+    function: String,
+}
+
+impl SourceGate {
+    fn is(&self, gate: Gate) -> bool {
+        self.line == gate.line() && self.file.ends_with(gate.file())
+    }
+}
+
+fn rust_files(path: PathBuf) -> Vec<PathBuf> {
+    match std::fs::read_dir(&path) {
+        Ok(entries) => entries.flat_map(|entry| rust_files(entry.unwrap().path())).collect(),
+        Err(_) if path.extension().is_some_and(|ending| ending == "rs") => vec![path],
+        Err(_) => Vec::new(),
+    }
+}
+
+fn sources(folder: &str) -> Vec<PathBuf> {
+    rust_files(Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(folder))
+}
+
+fn gates_in(file: PathBuf) -> Vec<SourceGate> {
+    let text = std::fs::read_to_string(&file).unwrap();
+    let mut gates = Vec::new();
+    let mut function = "";
+
+    for (code, line) in text.lines().zip(1..).filter(|(code, _)| !code.trim().starts_with("//")) {
+        if let Some((_, signature)) = code.split_once("fn ") {
+            function = signature.split(['(', '<']).next().unwrap();
+        }
+        if GATE_CALLS.iter().any(|call| code.contains(call)) {
+            gates.push(SourceGate { file: file.clone(), line, function: function.to_owned() });
+        }
+    }
+    gates
+}
+
+/// The logs that ask each gate.
+fn logs_by_gate(logs: &[Log]) -> BTreeMap<Gate, Vec<&Log>> {
+    let mut asking = BTreeMap::<Gate, Vec<&Log>>::new();
+    for log in logs {
+        log.replay().unwrap();
+        take_asked_gates().into_iter().for_each(|gate| asking.entry(gate).or_default().push(log));
+    }
+    asking
+}
+
+fn differs_when_inverted(log: &Log, gate: Gate) -> bool {
+    invert_gate(Some(gate));
+    let replayed = catch_unwind(AssertUnwindSafe(|| log.replay()));
+    invert_gate(None);
+
+    !matches!(replayed, Ok(Ok(_)))
+}
+
+#[test]
+fn a_recorded_log_differs_if_any_gate_is_inverted() {
+    let mut logs = recorded_logs();
+    logs.sort_by_key(|log| log.entries.len());
+    let asking = logs_by_gate(&logs);
+
+    let mut untested: Vec<SourceGate> = sources("alliance/src").into_iter().flat_map(gates_in).collect();
+    assert!(untested.len() > 200, "only {} gates were found in the source", untested.len());
+    untested.retain(|gate| TESTED_ELSEWHERE.iter().all(|(function, _)| *function != gate.function));
+
+    for (gate, logs) in asking {
+        untested.retain(|it| !(it.is(gate) && logs.iter().any(|log| differs_when_inverted(log, gate))));
+    }
+    assert!(untested.is_empty(), "no log depends on these; test them, and list the tests: {untested:#?}");
+}
+
+#[test]
+fn the_listed_tests_exist() {
+    let files = [sources("alliance"), sources("scheduler")].concat();
+    let code: String = files.iter().map(|file| std::fs::read_to_string(file).unwrap()).collect();
+
+    for (function, test) in TESTED_ELSEWHERE {
+        assert!(code.contains(&format!("fn {test}(")), "the test of {function} is gone");
+    }
+}
