@@ -3,6 +3,7 @@
 use millpool_alliance::PrincipalId;
 use millpool_alliance::command::Command;
 use millpool_alliance::id::PlantId;
+use millpool_alliance::ledger::Actor;
 use millpool_alliance::people::join::JoinTicket;
 use millpool_alliance::registry::Role;
 use millpool_alliance::sample::{Alliance, operator};
@@ -34,4 +35,22 @@ fn a_join_token_works_once_until_it_expires_or_is_replaced_or_revoked() {
     invite(a, 4);
     a.ok(operator(), Command::RevokePrincipal { role: Role::Agent, id: PrincipalId::trusted("ya-1") });
     refused(a, 4, "unknown");
+}
+
+#[test]
+fn whoever_invites_an_agent_is_the_issuer_of_its_token() {
+    let mut alliance = Alliance::mills(&["m1"]);
+    let ticket = JoinTicket {
+        plant: PlantId::trusted("ya-1"),
+        sha256: [1; 32],
+        expires_at: alliance.now + 60,
+        is_used: false,
+    };
+    let invitation = alliance.entry(operator(), Command::PutJoinTicket(ticket));
+    let actor = Actor::new(operator(), "desk".into(), String::new(), String::new());
+    alliance.revision += 1;
+    alliance.state.apply_by(alliance.revision, &invitation, Some(actor)).result.unwrap();
+
+    alliance.ok(operator(), Command::Join { ticket: [1; 32], token: [10; 32] });
+    assert_eq!(alliance.state.issuer_of(&[10; 32]), Some("desk"));
 }

@@ -22,7 +22,7 @@ fn put_holidays(alliance: &mut Alliance, buyer: Option<PrincipalId>, days: &[i64
     alliance.ok(operator(), Command::carrying(Extension::PutHolidays(command.into())));
 }
 
-fn close_plant(alliance: &mut Alliance, id: &str, days: &[i64]) {
+pub fn close_plant(alliance: &mut Alliance, id: &str, days: &[i64]) {
     let calendar = Calendar { days: days_off(days), ..Calendar::empty(PlantId::trusted(id)) };
     let zone = alliance.state.zone_offsets(&calendar.plant, alliance.now).expect("a plant");
     let command = Planning::PutCalendar { calendar, expected_revision: 0, zone, accept_disturbance: false };

@@ -2,6 +2,7 @@
 
 use millpool_alliance::command::{Caller, Command, Entry};
 use millpool_alliance::id::PrincipalId;
+use millpool_alliance::ledger::Body;
 use millpool_alliance::registry::Role;
 use millpool_alliance::restoration::RESTORATIONS_MAX;
 use millpool_alliance::state::Image;
@@ -47,4 +48,16 @@ fn the_format_rises_and_never_falls() {
     }
     let unknown = [Format::OLDEST.number() - 1, Format::NEWEST.number() + 1];
     assert_eq!(unknown.map(Format::of), [None, None]);
+}
+
+#[test]
+fn a_restore_begins_the_ledger_only_if_there_was_none() {
+    for format in [Format::V15, Format::V16] {
+        let mut lost = State::default();
+        lost.apply(1, &raise(format)).result.unwrap();
+
+        let restored = lost.restored("old", 99, "the flood");
+        let policies = restored.ledger().tail().values().filter(|it| matches!(it.body, Body::Policy(_)));
+        assert_eq!(policies.count(), 1, "format {format}");
+    }
 }

@@ -260,3 +260,13 @@ fn liability_ends_with_the_repair_even_if_it_is_late() {
     shop.replan(PlanKind::Repair, "c", SOON + 11 * DAY).unwrap();
     assert_eq!(shop.t().lots[0].liable, None);
 }
+
+#[test]
+fn a_later_due_date_becomes_the_promise_of_displaced_work() {
+    let mut shop = booked(SOON);
+    shop.withdraw_offer("a");
+
+    let due = MONDAY + 15 * DAY;
+    shop.amend(Order { due, ..shaft(1) }, Layout::default()).unwrap();
+    assert_eq!(shop.alliance.booking(&shop.id).promise.by, due);
+}

@@ -1,6 +1,8 @@
 //! Companies' settings, alerts and the limits on messages.
 
 use super::shop::*;
+use millpool_alliance::Format;
+use millpool_alliance::details::Drawing;
 
 fn robot(target: &str) -> Channel {
     let (secret, language, last_error) = Default::default();
@@ -99,4 +101,36 @@ fn messages_are_limited_without_blocking_a_decline() {
     assert_eq!((0..102).filter(|_| shop.on_job("a", Action::Message, "a").is_ok()).count(), 100);
     shop.on_job("bo", Action::Message, "a").unwrap();
     shop.on_job("a", Action::DeclineJob, "a").unwrap();
+}
+
+#[test]
+fn an_operator_hears_of_a_disputed_count_only_once_it_is_escalated() {
+    let mut shop = super::fair::fair(Default::default());
+    let channel = robot("https://qyapi.weixin.qq.com/send?key=1");
+    shop.settings("op", |company| company.channels = vec![channel]).unwrap();
+    let alerts = |shop: &Shop| {
+        let all = shop.alliance.state.alerts_after(&Account::Fee, 0);
+        all.filter(|alert| alert.summary.id() == "event-needs-operator").count()
+    };
+
+    shop.book(shaft(1), &[("a", SOON)]);
+    shop.make(0);
+    shop.answer("a", TodoKind::Send, Action::Send);
+    shop.act("bo", Action::Receive, shop.subject("bo", TodoKind::Receive), |act| act.pieces = 15).unwrap();
+    assert_eq!(alerts(&shop), 0);
+
+    shop.until(MONDAY + 4 * DAY);
+    assert_eq!(alerts(&shop), 1);
+}
+
+#[test]
+fn a_message_can_carry_an_archive_from_format_18() {
+    for (format, refused_field) in [(Format::V17, Some("files[0].name")), (Format::V18, None)] {
+        let mut shop = Shop::in_format(format, Default::default());
+        shop.book(shaft(1), &[("a", SOON)]);
+
+        let files = vec![Drawing { name: "shaft.zip".into(), ..drawing(1) }];
+        let sent = shop.act("bo", Action::Message, shop.job("a").id, |act| act.files = files);
+        assert_eq!(sent.err().map(|refusal| refusal.field).as_deref(), refused_field);
+    }
 }

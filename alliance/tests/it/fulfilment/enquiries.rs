@@ -253,3 +253,31 @@ fn a_revoked_or_excluded_member_leaves_its_enquiries() {
     assert_eq!(stages(&shop)[1], EnquiryStage::Unanswered);
     assert_eq!(ask(&mut shop, "q2", &["a"]).unwrap_err().field, "plant_ids[0]");
 }
+
+#[test]
+fn an_enquiry_can_leave_the_blank_to_the_plant() {
+    let mut shop = Shop::new();
+    let order = Order { size: Default::default(), mass_g: 0, ..with_drawing(shaft(0), 1) };
+    let new = NewEnquiry { id: "q1".into(), order: order.into(), plants: vec![PlantId::trusted("a")] };
+    shop.run("bo", Command::Parts(PartCommand::Ask(new).into())).unwrap();
+    respond(&mut shop, "a", "a", Some(shaft(1)), 0).unwrap();
+
+    let answered = shop.alliance.state.enquiry("q1").unwrap().plants[0].order.clone().unwrap();
+    assert_eq!((answered.size, answered.mass_g), (shaft(1).size, 1000));
+}
+
+#[test]
+fn an_answers_one_off_cost_counts_once_against_the_credit_limit() {
+    for has_lines in [false, true] {
+        let (mut shop, order) = answered();
+        if has_lines {
+            shop.turn_on();
+        }
+
+        shop.limit_credit(13_999);
+        assert_eq!(refusal(&mut shop, &order, "a"), Reason::CreditLimit);
+
+        shop.limit_credit(14_000);
+        shop.book(order, &[("a", SOON)]);
+    }
+}

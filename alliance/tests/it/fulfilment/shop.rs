@@ -124,6 +124,15 @@ impl Shop {
         self.run("op", Command::of_policy_change(change)).unwrap();
     }
 
+    pub fn limit_credit(&mut self, fen: i64) {
+        let mut policy = self.alliance.state.policy().clone();
+        policy.commercial.credit_limit_fen = fen;
+
+        let extension = self.alliance.state.policy_extension();
+        let change = PolicyChange { expected_revision: policy.revision, policy, extension };
+        self.run("op", Command::of_policy_change(change)).unwrap();
+    }
+
     /// Applies a command and audits the ledger. A refusal must change nothing.
     pub fn run(&mut self, name: &str, command: Command) -> Result<(), Refusal> {
         let before = self.alliance.state.clone();

@@ -1,6 +1,7 @@
 //! Rulings, their reversal, and the VAT of every kind of credit.
 
 use super::*;
+use crate::office_hours::close_plant;
 use millpool_alliance::registry::Machine;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -209,4 +210,29 @@ proptest! {
         assert_eq!(total(&alliance, &bo()), payable.iter().sum::<i64>());
         assert_eq!(total(&alliance, &Account::Tax), payable.iter().map(|fen| vat_in(*fen, terms.vat_bp)).sum::<i64>());
     }
+}
+
+#[test]
+fn a_ruling_can_credit_the_replacement_although_nothing_remains_of_the_disputed_entry() {
+    let (mut alliance, id) = disputed();
+    bill(&mut alliance, correction(id, 50)).expect("without the fulfilment rules");
+
+    let ruling = Resolution { remaining_fen: 0, ..ruling(&alliance, 10_000, false) };
+    bill(&mut alliance, Billing::Resolve(ruling)).expect("300 CNY are charged");
+    assert_eq!(total(&alliance, &bo()), 20_000);
+}
+
+#[test]
+fn a_plants_holidays_extend_its_time_to_answer_a_dispute() {
+    let answer_by = |holidays: &[i64]| {
+        let (mut alliance, id) = one_hour(Default::default());
+        make(&mut alliance, id, 0, 60, (1, 0));
+        recommend(&mut alliance);
+        close_plant(&mut alliance, "ya-1", holidays);
+        open(&mut alliance);
+
+        let ledger = alliance.state.ledger();
+        ledger.hearing(ledger.disputes().values().next().unwrap()).answer_by
+    };
+    assert_eq!(answer_by(&[1]), answer_by(&[]) + DAY);
 }

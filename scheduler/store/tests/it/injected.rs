@@ -6,8 +6,29 @@ use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
-/// The functions whose gate no recorded log can show, each with the test that fails in its place.
-const TESTED_ELSEWHERE: &[(&str, &str)] = &[];
+/// The gates that no recorded log can show: file, function, and the test that fails in its place.
+const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
+    // Queries, which change neither an outcome nor the state.
+    ("fair/steps.rs", "fair_actions", "a_refused_step_says_what_can_be_done_instead"),
+    ("fair/views.rs", "expected_fen", "both_sides_expect_a_one_off_cost_once"),
+    ("fair/views.rs", "pieces_to_work", "a_plant_is_to_make_only_the_pieces_that_it_has_counted"),
+    ("fulfilment/rules/invariants.rs", "check", "parts_can_come_in_two_boxes"),
+    ("rules/transfers.rs", "whereabouts", "an_overruled_or_withdrawn_rejection_leaves_good_pieces"),
+    ("agreement/rules.rs", "for_replacing", "an_amendment_buys_overtime_as_a_new_order_would"),
+    (
+        "overtime/claims.rs",
+        "rescue_budget_fen",
+        "a_repair_can_spend_the_unused_premium_on_top_of_the_policys_limit",
+    ),
+    // A recorded log has no actors and no restore, and is too short to fill a quota.
+    ("access/rules.rs", "note_issuer", "whoever_invites_an_agent_is_the_issuer_of_its_token"),
+    ("replication/restore.rs", "restored", "a_restore_begins_the_ledger_only_if_there_was_none"),
+    (
+        "idempotency/rules.rs",
+        "remember",
+        "who_has_many_large_answers_gets_no_more_until_they_go_and_nobody_else_minds",
+    ),
+];
 
 /// What a gate looks like in the source.
 const GATE_CALLS: [&str; 4] = [".has(Feature::", "self.require(", ".applies(", ".regime("];
@@ -22,6 +43,12 @@ struct SourceGate {
 impl SourceGate {
     fn is(&self, gate: Gate) -> bool {
         self.line == gate.line() && self.file.ends_with(gate.file())
+    }
+
+    fn is_tested_elsewhere(&self) -> bool {
+        TESTED_ELSEWHERE
+            .iter()
+            .any(|(file, function, _)| self.file.ends_with(file) && self.function == *function)
     }
 }
 
@@ -79,7 +106,7 @@ fn a_recorded_log_differs_if_any_gate_is_inverted() {
 
     let mut untested: Vec<SourceGate> = sources("alliance/src").into_iter().flat_map(gates_in).collect();
     assert!(untested.len() > 200, "only {} gates were found in the source", untested.len());
-    untested.retain(|gate| TESTED_ELSEWHERE.iter().all(|(function, _)| *function != gate.function));
+    untested.retain(|gate| !gate.is_tested_elsewhere());
 
     for (gate, logs) in asking {
         untested.retain(|it| !(it.is(gate) && logs.iter().any(|log| differs_when_inverted(log, gate))));
@@ -92,7 +119,7 @@ fn the_listed_tests_exist() {
     let files = [sources("alliance"), sources("scheduler")].concat();
     let code: String = files.iter().map(|file| std::fs::read_to_string(file).unwrap()).collect();
 
-    for (function, test) in TESTED_ELSEWHERE {
+    for (_, function, test) in TESTED_ELSEWHERE {
         assert!(code.contains(&format!("fn {test}(")), "the test of {function} is gone");
     }
 }

@@ -238,3 +238,55 @@ fn supplies_and_their_refunds_are_income_of_their_machine() {
 
     assert_eq!(shop.machine_income_fen("a"), 28_800);
 }
+
+#[test]
+fn an_agreed_one_off_cost_counts_once_against_the_credit_limit() {
+    for (second_fen, expected) in [(1000, Ok(())), (1001, Err(Reason::CreditLimit))] {
+        let mut shop = supplied(&["a"]);
+        shop.limit_credit(32_000 + 5000 + 1000);
+        shop.agree_on("a", shop.job("a").id, 5000, 0).unwrap();
+
+        let agreed = shop.agree_on("a", shop.job("a").id, second_fen, 0);
+        assert_eq!(agreed.map_err(|refusal| refusal.reason), expected);
+    }
+}
+
+#[test]
+fn both_sides_expect_a_one_off_cost_once() {
+    let mut shop = supplied(&["a"]);
+    shop.agree_on("a", shop.job("a").id, 5000, 0).unwrap();
+
+    let expected_fen = |name| shop.alliance.state.expected_fen(&shop.t(), &account(name));
+    assert_eq!(["bo", "a"].map(expected_fen), [37_000; 2]);
+}
+
+#[test]
+fn pieces_that_are_claimed_after_a_cancellation_are_paid_with_their_material() {
+    let mut shop = supplied(&["a"]);
+    shop.until(MONDAY + 6 * HOUR);
+    shop.report("a", started(&shop.id, 0)).unwrap();
+    shop.wait(55 * MINUTE);
+    shop.report("a", down(MONDAY + 30 * DAY)).unwrap();
+    shop.cancel("bo").unwrap();
+
+    let job = shop.t().jobs[0].id;
+    shop.step("a", FairAction::CorrectCount, job, Some(10)).unwrap();
+    shop.step("bo", FairAction::Concede, job, None).unwrap();
+    assert_eq!(shop.fen(["bo", "a"]), [4500 + 10_000; 2]);
+}
+
+#[test]
+fn five_axis_hours_are_counted_without_their_supplies() {
+    let mut shop = listed();
+    let centre = Machine { axes: 5, changeover_default_s: 0, ..machine("five", "a", MachineClass::FiveAxis) };
+    shop.alliance.lend(centre, &[(MONDAY, MONDAY + DAY)]);
+    let route = vec![operation(MachineClass::FiveAxis, "a", 3)];
+    shop.book(finished_part(Order { route, ..shaft(1) }), &[("five", EIGHT)]);
+
+    at(&mut shop.alliance, EIGHT, "five", started(&shop.id, 0));
+    at(&mut shop.alliance, NINE, "five", made(shop.id, 0, 20, 0));
+
+    let state = &shop.alliance.state;
+    let totals = state.ledger().totals(&account("bo"), state.open_month());
+    assert_eq!((totals.five_axis_s, totals.five_axis_fen), (HOUR, 36_000));
+}

@@ -118,6 +118,12 @@ impl Shop {
         self.report(name, made(self.id, k, pieces, 0)).unwrap();
     }
 
+    /// Books the first remake, and returns its lot.
+    fn book_remake(&mut self, name: &str, layout: Layout) -> BookingId {
+        self.run(name, Command::Arrange { change: Change::Remake { booking: self.id }, layout }).unwrap();
+        self.id.with_lot(1)
+    }
+
     /// Places a lot's operations again, from `first` on.
     fn repair(&mut self, lot: BookingId, first: u32, plants: &[&str]) {
         let from = self.alliance.now.max(self.alliance.booking(&lot).ready_at()) / HOUR * HOUR + 3 * HOUR;

@@ -390,3 +390,47 @@ fn a_ruling_that_late_pieces_never_came_pays_the_receiver_for_its_time() {
         assert_eq!(shop.fen(["c"]), [7200], "signed for: {is_signed_for}");
     }
 }
+
+#[test]
+fn late_pieces_are_refused_once_their_remake_has_started() {
+    let mut shop = booked(|order| Order { due: MONDAY + 20 * DAY, ..order }, &["a", "c"]);
+    shop.make(0);
+    shop.count("a", Action::Send, shop.leg(Cargo::Workpieces), 12).unwrap();
+    shop.until(MONDAY + 12 * HOUR);
+    shop.report("c", started(&shop.id, 1)).unwrap();
+    shop.wait(36 * MINUTE);
+    shop.report_dated("c", made(shop.id, 1, 12, 0), (0, 0), true).unwrap();
+    let rest = shop.leg(Cargo::Workpieces);
+
+    let lot = shop.book_remake("bo", one_lot(8, &[("a", MONDAY + DAY), ("c", MONDAY + 2 * DAY)]));
+    shop.until(MONDAY + DAY);
+    shop.report("a", started(&lot, 0)).unwrap();
+
+    let refusal = shop.count("c", Action::Receive, rest, 8).unwrap_err();
+    assert!(refusal.message.contains("the remake of these pieces has started"), "{refusal}");
+}
+
+#[test]
+fn a_plant_is_to_make_only_the_pieces_that_it_has_counted() {
+    let mut shop = booked(sent_by_buyer, &["c"]);
+    shop.answer("bo", TodoKind::Send, Action::Send);
+    shop.count("c", Action::Receive, shop.leg(Cargo::Material), 16).unwrap();
+
+    assert_eq!(shop.alliance.state.pieces_to_work(&shop.t(), shop.alliance.booking(&shop.id), 0), 16);
+}
+
+#[test]
+fn an_amendment_closes_the_transfer_to_an_operation_that_it_removes() {
+    let mut shop = booked(|order| Order { due: MONDAY + 20 * DAY, ..order }, &["a", "c"]);
+    shop.until(MONDAY + 5 * HOUR);
+    shop.report_dated("c", started(&shop.id, 1), (0, 0), true).unwrap();
+    let trip = shop.leg(Cargo::Workpieces);
+    shop.step("c", CorrectCount, trip, Some(18)).unwrap();
+    shop.on_job("c", Action::WithdrawReport, "c").unwrap();
+
+    let is_on_route = |shop: &Shop| shop.t().transfers.iter().find(|leg| leg.id == trip).unwrap().is_on_route;
+    assert!(is_on_route(&shop));
+
+    shop.amend(shaft(1), one_lot(20, &[("a", MONDAY + 3 * DAY)])).unwrap();
+    assert!(!is_on_route(&shop));
+}

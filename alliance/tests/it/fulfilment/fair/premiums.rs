@@ -4,7 +4,7 @@ use super::*;
 use millpool_alliance::Window;
 use millpool_alliance::agreement::LineKind;
 use millpool_alliance::offer::Offer;
-use millpool_alliance::overtime::{Claim, OvertimeTerms};
+use millpool_alliance::overtime::{Claim, OvertimeTerms, Payer};
 use millpool_alliance::zone::ZoneOffsets;
 
 const TUESDAY: i64 = MONDAY + DAY;
@@ -66,4 +66,70 @@ fn rejected_parts_return_their_share_of_the_premium() {
     shop.answer("c", TodoKind::AnswerRejection, Action::Credit);
 
     assert_eq!(shop.fen(["bo", "c", "op"]), [0; 3]);
+}
+
+#[test]
+fn a_plant_bears_the_overtime_in_which_its_count_did_not_rise() {
+    for (later_count, payer) in [(5, Payer::Member(MemberId::trusted("c"))), (15, Payer::Buyer)] {
+        let mut shop = with_overtime(TERMS);
+        shop.until(TUESDAY - 15 * MINUTE);
+        shop.report("c", started(&shop.id, 0)).unwrap();
+
+        for (at, pieces_good) in [(TUESDAY, 5), (TUESDAY + 30 * MINUTE, later_count)] {
+            let count = Happening::Progress {
+                booking: shop.id,
+                operation: 0,
+                pieces_good,
+                expected_end: 0,
+                left: None,
+            };
+            shop.until(at);
+            shop.report("c", count).unwrap();
+        }
+        assert_eq!(shop.alliance.state.overtime_of(shop.id)[0].payer, payer);
+    }
+}
+
+#[test]
+fn withdrawn_overtime_leaves_the_plants_pay_although_no_work_moves() {
+    let mut shop = with_overtime(TERMS);
+    let expected_fen = |shop: &Shop| shop.alliance.state.expected_fen(&shop.t(), &account("c"));
+    shop.until(TUESDAY - 2 * HOUR);
+    shop.report("c", started(&shop.id, 0)).unwrap();
+    assert_eq!(expected_fen(&shop), 15_000);
+
+    shop.run("c", Command::WithdrawOffer { offer: OfferId::trusted("early"), accept_disturbance: true })
+        .unwrap();
+    assert_eq!(expected_fen(&shop), 12_000);
+}
+
+#[test]
+fn a_repair_can_spend_the_unused_premium_on_top_of_the_policys_limit() {
+    let mut shop = with_overtime(TERMS);
+    shop.report("c", down(TUESDAY + DAY)).unwrap();
+
+    let state = &shop.alliance.state;
+    let limit_fen = i64::from(state.policy_extension().overtime_limit_fen);
+    assert_eq!(state.rescue_budget_fen(shop.alliance.booking(&shop.id)), Some(limit_fen + 3000));
+}
+
+#[test]
+fn a_repair_can_buy_overtime_if_it_moves_the_work_that_pauses_across_it() {
+    let mut shop = fair(TERMS);
+    let claim = shop.offer_overtime("c");
+    let mut pausing = shaft(1);
+    pausing.route[0].splittable = true;
+    shop.book(pausing, &[("c", TUESDAY - 30 * MINUTE)]);
+    shop.book(shaft(1), &[("a", EIGHT)]);
+    shop.withdraw_offer("a");
+
+    let moves = vec![move_to("b000001", 0, "c", TUESDAY + DAY), move_to("b000002", 0, "c", TUESDAY)];
+    let repair = Command::CommitPlan {
+        kind: PlanKind::Repair,
+        base_revision: shop.alliance.revision,
+        moves,
+        figures: Default::default(),
+    };
+    shop.run("op", repair.claiming(vec![claim], Some(shop.id))).unwrap();
+    assert_eq!(shop.alliance.place(&shop.id, 0), Some(("c".into(), TUESDAY, TUESDAY + HOUR)));
 }

@@ -366,3 +366,57 @@ fn damages_correct_a_count_whose_remake_has_started() {
     shop.for_amount("op", Rule, rejection, 2100).unwrap();
     assert_eq!(shop.fen(ALL), [bo, a + 2100, c, op - 2100]);
 }
+
+#[test]
+fn a_reversed_ruling_takes_its_owed_remake_back() {
+    let (mut shop, rejection) = rejected_for(Remedy::Remake);
+    let is_owed = |shop: &Shop| shop.outcome_record().marks.iter().any(|it| it.kind == MarkKind::RemakeAlone);
+    object(&mut shop, rejection);
+    resolve(&mut shop, 900).unwrap();
+    assert!(is_owed(&shop));
+
+    let entry = shop.t().rejections[0].disputed_entry;
+    let reversal = RulingReversal { account: account("bo"), entry, credit: None, reason: "why".into() };
+    let reverse = Billing::Accounting(AccountingCommand::ReverseRuling(reversal));
+    shop.run("op", Command::Billing(reverse.into())).unwrap();
+    assert!(!is_owed(&shop));
+}
+
+#[test]
+fn a_remake_that_silence_granted_can_be_contested_until_it_starts() {
+    let (mut shop, rejection) = rejected_for(Remedy::Remake);
+    let may_object = |shop: &Shop| {
+        let state = &shop.alliance.state;
+        let plant = state.party(&who("a"), &shop.t()).unwrap();
+        state.actions(&shop.t(), &plant, rejection).contains(&Action::Object)
+    };
+
+    shop.wait(3 * DAY);
+    let lot = shop.book_remake("op", one_lot(2, &[("a", MONDAY + 7 * DAY)]));
+    assert!(may_object(&shop));
+
+    shop.until(MONDAY + 7 * DAY);
+    shop.report("a", started(&lot, 0)).unwrap();
+    assert!(!may_object(&shop));
+    assert_eq!(shop.act("a", Action::Object, rejection, |_| ()).unwrap_err().reason, Reason::WrongStatus);
+}
+
+#[test]
+fn a_remake_keeps_the_options_but_needs_no_new_first_article() {
+    let mut shop = booked(
+        |order| {
+            with_options(order, OrderOptions { first_article: true, fix_plants: true, ..Default::default() })
+        },
+        &["c"],
+    );
+    shop.until(MONDAY + 6 * HOUR);
+    shop.report("c", started(&shop.id, 0)).unwrap();
+    shop.act("c", Action::SubmitFirstArticle, shop.job("c").id, |act| act.files = vec![drawing(1)]).unwrap();
+    shop.on_job("bo", Action::ApproveFirstArticle, "c").unwrap();
+    shop.wait(HOUR);
+    shop.report("c", made(shop.id, 0, 18, 2)).unwrap();
+
+    let lot = shop.book_remake("bo", one_lot(2, &[("c", MONDAY + 3 * DAY)]));
+    let options = shop.alliance.booking(&lot).order.options.clone().unwrap();
+    assert_eq!((options.first_article, options.fix_plants), (false, true));
+}
