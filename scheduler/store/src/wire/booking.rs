@@ -1,7 +1,7 @@
 //! Terms, bookings, prices and refusals' obstacles.
 
 use super::convert::{optional, or_default, present, span, tolerant};
-use super::order::booked;
+use super::stored_order::lot_order;
 use super::{Mapped, narrow, unknown_enum};
 use millpool_alliance::agreement::{Line, by_kind};
 use millpool_alliance::disturbance::DisturbanceCause;
@@ -35,7 +35,7 @@ structs! {
         place, pieces_scrapped, left: left_plant_ids, listed_at: listed_at_s, unlisted,
     }
     Booking => pb::Booking {
-        id, buyer, order as booked("booking.order"), status, steps, promise as present("booking.promise"),
+        id, buyer, order as lot_order, status, steps, promise as present("booking.promise"),
         hold_expires_at: hold_expires_at_s, disturbances, created_at: created_at_s, revision, over_at: over_at_s,
         is_split, is_remake, accepted_short, amended_at: amended_at_s, terms, is_greenest,
     }

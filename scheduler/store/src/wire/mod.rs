@@ -42,6 +42,7 @@ mod reports;
 mod slots;
 pub mod snapshot;
 mod station;
+mod stored_order;
 pub mod tally;
 #[cfg(test)]
 mod tests;

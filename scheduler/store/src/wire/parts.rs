@@ -1,6 +1,7 @@
 //! Libraries and enquiries as messages.
 
 use super::Mapped;
+use super::stored_order::{answered_order, part_order};
 use millpool_alliance::Refusal;
 use millpool_alliance::fulfilment::BookedAnswer;
 use millpool_alliance::parts::*;
@@ -10,9 +11,9 @@ use millpool_proto::v1;
 structs! {
     BookedAnswer => v1::BookedAnswer { enquiry: enquiry_id, plant: plant_id, one_off_fen }
     MadeLot => v1::MadeLot { lot: booking_id, plants: plant_ids, pieces, finished_at: finished_at_s }
-    Part => pb::Part { buyer, order, follows, previous, updated_at, lots }
-    AskedPlant => pb::AskedPlant { plant, member, stage, order, text }
-    Enquiry => pb::Enquiry { id, buyer, order, plants, asked_at, answer_by, is_closed, booking, next_timeout }
+    Part => pb::Part { buyer, order as part_order, follows, previous, updated_at, lots }
+    AskedPlant => pb::AskedPlant { plant, member, stage, order as answered_order, text }
+    Enquiry => pb::Enquiry { id, buyer, order as part_order, plants, asked_at, answer_by, is_closed, booking, next_timeout }
     PartsImage => pb::PartsImage { library, enquiries }
     PartName => pb::PartName { number, revision }
     NewEnquiry => pb::NewEnquiry { id, order, plants }

@@ -31,7 +31,16 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
 ];
 
 /// What a gate looks like in the source.
-const GATE_CALLS: [&str; 4] = [".has(Feature::", "self.require(", ".applies(", ".regime("];
+const GATE_CALLS: [&str; 8] = [
+    ".has(Feature::",
+    "self.require(",
+    ".applies(",
+    ".regime(",
+    ".tracks_floor(",
+    ".prices_by_lines(",
+    ".is_fair(",
+    ".fair_traveller(",
+];
 
 #[derive(Debug)]
 struct SourceGate {
@@ -68,12 +77,15 @@ fn gates_in(file: PathBuf) -> Vec<SourceGate> {
     let text = std::fs::read_to_string(&file).unwrap();
     let mut gates = Vec::new();
     let mut function = "";
+    // A function that tracks its caller is tested at each of its calls.
+    let mut is_wrapper = false;
 
     for (code, line) in text.lines().zip(1..).filter(|(code, _)| !code.trim().starts_with("//")) {
         if let Some((_, signature)) = code.split_once("fn ") {
             function = signature.split(['(', '<']).next().unwrap();
         }
-        if GATE_CALLS.iter().any(|call| code.contains(call)) {
+        is_wrapper = code.contains("track_caller") || is_wrapper && code != "    }";
+        if !is_wrapper && GATE_CALLS.iter().any(|call| code.contains(call)) {
             gates.push(SourceGate { file: file.clone(), line, function: function.to_owned() });
         }
     }
