@@ -1,10 +1,10 @@
 //! Members' own orders, entered without the planner.
 
-use millpool_alliance::fulfilment::OrderOptions;
+use millpool_alliance::fulfilment::{OrderOptions, Rules};
 use millpool_alliance::offer::Shift;
 use millpool_alliance::overtime::{Claim, OvertimeTerms};
 use millpool_alliance::own::{
-    Edit, MachineSettings, OwnChange, OwnOrder, OwnPlan, OwnStep, Purchase, Stage, Stated,
+    Edit, MachineSettings, OwnChange, OwnOrder, OwnPlan, OwnStep, PlantSettings, Purchase, Stage, Stated,
 };
 use millpool_alliance::people::{AccessChange, Buyer};
 use millpool_alliance::planning::{Blocking, Planning};
@@ -194,4 +194,22 @@ fn dropped_overtime_only_pushes_own_work_that_has_slack() {
     let plan = own(&alliance).plan;
     assert_eq!(plan.tasks[0].start, hour(49));
     assert_eq!(plan.rolled_at, MONDAY, "the working time is not calculated again");
+}
+
+#[test]
+fn the_step_after_a_reported_finish_can_start_at_once() {
+    let mut alliance = shop();
+    let fulfilment = Some(Rules::recommended().into());
+    let policy = Policy { lead_s: HOUR, fulfilment, ..alliance.state.policy().clone() };
+    alliance.ok(operator(), Command::PutPolicy { expected_revision: policy.revision, policy });
+
+    let plants = vec![PlantSettings { plant: PlantId::trusted("ya-1"), reports_progress: true }];
+    apply(&mut alliance, OwnChange { plants, ..adding(job(&["m1", "saw"])) }).unwrap();
+
+    alliance.now += HOUR / 2;
+    let what = finished(&BookingId::of_own_order(1), 0);
+    let report = Command::ReportManually { machine: machine_id("m1"), what };
+    alliance.ok(Caller { role: Role::Member, ..buyer("ya") }, report);
+
+    assert_eq!(own(&alliance).order(0).route[1].start, alliance.now);
 }

@@ -12,6 +12,8 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
     ("fair/steps.rs", "fair_actions", "a_refused_step_says_what_can_be_done_instead"),
     ("fair/views.rs", "expected_fen", "both_sides_expect_a_one_off_cost_once"),
     ("fair/views.rs", "pieces_to_work", "a_plant_is_to_make_only_the_pieces_that_it_has_counted"),
+    ("fair/views.rs", "is_shown_as_fair", "a_later_remake_leaves_the_shown_promise_alone"),
+    ("schedule/forecast.rs", "completion", "pieces_that_return_early_from_an_outside_step_go_on_early"),
     ("fulfilment/rules/invariants.rs", "check", "parts_can_come_in_two_boxes"),
     ("rules/transfers.rs", "whereabouts", "an_overruled_or_withdrawn_rejection_leaves_good_pieces"),
     ("agreement/rules.rs", "for_replacing", "an_amendment_buys_overtime_as_a_new_order_would"),

@@ -434,3 +434,24 @@ fn an_amendment_closes_the_transfer_to_an_operation_that_it_removes() {
     shop.amend(shaft(1), one_lot(20, &[("a", MONDAY + 3 * DAY)])).unwrap();
     assert!(!is_on_route(&shop));
 }
+
+#[test]
+fn pieces_that_return_early_from_an_outside_step_go_on_early() {
+    let mut order = shaft(2);
+    order.route[0].outside_step = "oven".into();
+    order.route[0].wait_s = 3 * DAY;
+    let mut shop = fair(TERMS);
+    shop.book(order, &[("c", MONDAY + 6 * HOUR), ("c", MONDAY + 4 * DAY)]);
+    shop.make(0);
+
+    for leg in shop.t().transfers.iter().filter(|leg| leg.cargo == Cargo::Workpieces) {
+        shop.count("c", Action::Send, leg.id, 20).unwrap();
+        shop.count("c", Action::Receive, leg.id, 20).unwrap();
+    }
+    let sooner = vec![move_to(&shop.id.to_string(), 1, "c", MONDAY + DAY)];
+    shop.alliance.plan(PlanKind::Repair, sooner).unwrap();
+
+    let state = &shop.alliance.state;
+    let likely_at = state.forecast(&state.lots(&shop.id)).unwrap().likely_at;
+    assert!(likely_at < MONDAY + 2 * DAY, "{} h", (likely_at - MONDAY) / HOUR);
+}

@@ -420,3 +420,16 @@ fn a_remake_keeps_the_options_but_needs_no_new_first_article() {
     let options = shop.alliance.booking(&lot).order.options.clone().unwrap();
     assert_eq!((options.first_article, options.fix_plants), (false, true));
 }
+
+#[test]
+fn a_later_remake_leaves_the_shown_promise_alone() {
+    let mut shop = booked(|order| order, &["c"]);
+    let promised = shop.alliance.booking(&shop.id).promise.by;
+    shop.until(MONDAY + 6 * HOUR);
+    shop.make_now("c", 0, 18);
+    let remake = shop.book_remake("bo", one_lot(2, &[("c", MONDAY + 9 * DAY)]));
+
+    let lots = shop.alliance.state.lots(&shop.id);
+    assert!(shop.alliance.booking(&remake).promise.by > promised);
+    assert_eq!(shop.alliance.state.promised_by(Whole::of(&lots).unwrap()), promised);
+}
