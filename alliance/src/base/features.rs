@@ -198,4 +198,10 @@ impl Format {
     pub fn has(self, feature: Feature) -> bool {
         (self >= feature.since()) != is_gate_inverted()
     }
+
+    /// Whether an upgrade `from` an older format to this one adds a feature.
+    #[cfg_attr(feature = "planted", track_caller)]
+    pub(crate) fn adds(self, feature: Feature, from: Format) -> bool {
+        (from < feature.since() && feature.since() <= self) != is_gate_inverted()
+    }
 }

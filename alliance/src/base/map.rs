@@ -6,6 +6,7 @@
 use std::borrow::Borrow;
 use std::cmp::Ordering;
 use std::ops::{Bound, Range, RangeBounds};
+use std::panic::UnwindSafe;
 use std::sync::Arc;
 
 /// A node with more entries is split. The first change after a clone copies one node on each level.
@@ -17,10 +18,14 @@ const ENTRIES_MIN: usize = ENTRIES_MAX / 2;
 #[derive(Clone)]
 pub(super) struct Map<K, V> {
     /// In a branch, each key but the first separates its child from the smaller keys of the child before.
+    /// Except on the leftmost path, the first equals its separator in the parent, so branches merge as they are.
     entries: Arc<Vec<Entry<K, V>>>,
     /// The number of values in all leaves.
     len: usize,
 }
+
+// `Table` was released with these bounds, and `Arc` alone would narrow them.
+impl<K: UnwindSafe, V: UnwindSafe> UnwindSafe for Map<K, V> {}
 
 type Entry<K, V> = (K, Slot<K, V>);
 

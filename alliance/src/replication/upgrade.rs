@@ -22,17 +22,16 @@ impl State {
         (self.format, self.format_since) = (to, self.revision);
         self.resolve_materials();
 
-        let is_new = |feature| to.has(feature) && !from.has(feature);
-        if is_new(Feature::PlantCalendars) {
+        if to.adds(Feature::PlantCalendars, from) {
             self.separate_notices();
         }
-        if is_new(Feature::Ledger) {
+        if to.adds(Feature::Ledger, from) {
             self.begin_ledger();
         }
-        if is_new(Feature::CompanyAccess) {
+        if to.adds(Feature::CompanyAccess, from) {
             self.suspend_revoked();
         }
-        if is_new(Feature::OwnAssumedProgress) {
+        if to.adds(Feature::OwnAssumedProgress, from) {
             self.repair_own_plans();
         }
 

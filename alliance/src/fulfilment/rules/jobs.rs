@@ -98,8 +98,8 @@ impl State {
     fn reconcile_job(&self, t: &mut Traveller, j: usize, lot: &Booking) {
         let is_on_its_way = self.location(t, lot).plant.as_ref() == Some(&t.jobs[j].plant);
         // All plants are asked for a remake at once, so that the buyer can send its material early.
-        let is_urgent = self.owes_remake(t, &t.jobs[j])
-            || lot.is_remake && self.tracks_floor() && self.applies(BookingRule::UrgentRemakes, lot.id);
+        let is_urgent_remake = lot.is_remake && self.applies(BookingRule::UrgentRemakes, lot.id);
+        let is_urgent = self.owes_remake(t, &t.jobs[j]) || is_urgent_remake && self.tracks_floor();
         let (job, options) = (&mut t.jobs[j], lot.order.options.as_deref());
         job.pay_fen = self.job_pay_fen(job).unwrap_or(job.pay_fen);
         let needs_approval = options.is_some_and(|options| options.first_article)

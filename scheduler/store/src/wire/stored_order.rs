@@ -50,3 +50,28 @@ map! {
     |own| own.as_ref().and_then(part_order::wire),
     |wire| wire.is_some().then(|| part_order::read(wire)).transpose()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use millpool_alliance::sample;
+
+    #[test]
+    fn empty_sections_stay_in_a_snapshot_and_not_in_a_log_entry() {
+        let absent = Arc::new(sample::order(Vec::new()));
+        let empty = Arc::new(Order {
+            details: Some(Arc::default()),
+            options: Some(Arc::default()),
+            ..Order::clone(&absent)
+        });
+
+        for order in [&absent, &empty] {
+            let answer = Some(order.clone());
+            assert_eq!(lot_order::read(lot_order::wire(order)).unwrap(), *order);
+            assert_eq!(part_order::read(part_order::wire(order)).unwrap(), *order);
+            assert_eq!(answered_order::read(answered_order::wire(&answer)).unwrap(), answer);
+
+            assert_eq!(booked::read(booked::wire(order), "order").unwrap(), absent);
+        }
+    }
+}

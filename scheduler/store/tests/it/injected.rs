@@ -6,7 +6,8 @@ use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
-/// The gates that no recorded log can show: file, function, and the test that fails in its place.
+/// The gates that no recorded log can show: file, function or feature, and the test that fails in its place.
+/// These are not inverted here, so try that by hand when you add a row.
 const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
     // Queries, which change neither an outcome nor the state.
     ("fair/steps.rs", "fair_actions", "a_refused_step_says_what_can_be_done_instead"),
@@ -22,8 +23,9 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
         "rescue_budget_fen",
         "a_repair_can_spend_the_unused_premium_on_top_of_the_policys_limit",
     ),
-    // A recorded log has no actors and no restore, and is too short to fill a quota.
+    // A recorded log has no actors, damaged plans or restores, and is too short to fill a quota.
     ("access/rules.rs", "note_issuer", "whoever_invites_an_agent_is_the_issuer_of_its_token"),
+    ("replication/upgrade.rs", "Feature::OwnAssumedProgress", "an_upgrade_repairs_a_stored_overlap"),
     ("replication/restore.rs", "restored", "a_restore_begins_the_ledger_only_if_there_was_none"),
     (
         "idempotency/rules.rs",
@@ -33,7 +35,8 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
 ];
 
 /// What a gate looks like in the source.
-const GATE_CALLS: [&str; 8] = [
+const GATE_CALLS: [&str; 9] = [
+    ".adds(Feature::",
     ".has(Feature::",
     "self.require(",
     ".applies(",
@@ -49,6 +52,7 @@ struct SourceGate {
     file: PathBuf,
     line: u32,
     function: String,
+    code: String,
 }
 
 impl SourceGate {
@@ -57,9 +61,9 @@ impl SourceGate {
     }
 
     fn is_tested_elsewhere(&self) -> bool {
-        TESTED_ELSEWHERE
-            .iter()
-            .any(|(file, function, _)| self.file.ends_with(file) && self.function == *function)
+        TESTED_ELSEWHERE.iter().any(|(file, name, _)| {
+            self.file.ends_with(file) && (self.function == *name || self.code.contains(name))
+        })
     }
 }
 
@@ -88,7 +92,12 @@ fn gates_in(file: PathBuf) -> Vec<SourceGate> {
         }
         is_wrapper = code.contains("track_caller") || is_wrapper && code != "    }";
         if !is_wrapper && GATE_CALLS.iter().any(|call| code.contains(call)) {
-            gates.push(SourceGate { file: file.clone(), line, function: function.to_owned() });
+            gates.push(SourceGate {
+                file: file.clone(),
+                line,
+                function: function.to_owned(),
+                code: code.to_owned(),
+            });
         }
     }
     gates
@@ -120,7 +129,9 @@ fn a_recorded_log_differs_if_any_gate_is_inverted() {
 
     let mut untested: Vec<SourceGate> = sources("alliance/src").into_iter().flat_map(gates_in).collect();
     assert!(untested.len() > 200, "only {} gates were found in the source", untested.len());
-    untested.retain(|gate| !gate.is_tested_elsewhere());
+
+    let listed = untested.extract_if(.., |gate| gate.is_tested_elsewhere()).count();
+    assert_eq!(listed, TESTED_ELSEWHERE.len(), "each row stands for one gate");
 
     for (gate, logs) in asking {
         untested.retain(|it| !(it.is(gate) && logs.iter().any(|log| differs_when_inverted(log, gate))));

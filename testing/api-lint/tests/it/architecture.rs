@@ -155,6 +155,7 @@ fn one_way_to_a_machine() {
 fn types_do_not_know_the_state() {
     let rules = [
         "rules.rs",
+        "legacy.rs",
         "lending.rs",
         "offer_id.rs",
         "office_hours.rs",
