@@ -104,7 +104,8 @@ async fn run_node(
     let (mirrors, file_work) = crate::files::start(config, &core, drawings, backups)?;
     startup::add_health_checks(&core, config, tls.as_ref(), listeners.web_certificate(), mailer.clone());
 
-    // Accept connections.
+    // Accept connections. A client may already be waiting with the first operator's token.
+    tokens::note_first_token(&core, config);
     let acme = listeners.acme.take();
     let recorder = metrics.as_ref().map(|metrics| metrics.prometheus.clone());
     let servers = listeners.serve(&core, tls.as_ref(), mirrors, full.web, mailer.clone(), recorder);

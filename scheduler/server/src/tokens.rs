@@ -30,13 +30,18 @@ pub fn tokens_ending(state: &State, role: Role, now: i64) -> usize {
     state.principals().values().filter(|p| p.role == role && !p.revoked).filter(ends_soon).count()
 }
 
+/// Notes the first operator's token, so that its bearer is told to wait while the cluster forms.
+pub fn note_first_token(core: &Core, config: &Config) {
+    if let Some(Ok(token)) = config.operator_token_file.as_deref().map(operator_token) {
+        core.first_token.get_or_init(|| api::token_hash(&token));
+    }
+}
+
 /// While no operator has access, the token in the configured file makes its bearer one. The file is read again and again:
 /// whoever puts it right need not restart the node.
 pub async fn first_operator(core: Core, config: Config) {
     let Some(file) = config.operator_token_file else { return };
-    if let Ok(token) = operator_token(&file) {
-        core.first_token.get_or_init(|| api::token_hash(&token));
-    }
+
     let mut told = String::new();
     loop {
         tokio::time::sleep(LOOK_AGAIN).await;
