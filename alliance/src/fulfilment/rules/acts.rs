@@ -139,7 +139,9 @@ impl State {
 
     /// The names of the steps that a party can take on a subject, as the command line has them; None under the basic rules.
     fn open_steps(&self, t: &Traveller, party: &Party, id: u32) -> Option<Vec<String>> {
-        self.outcome_record(t.booking)?;
+        if !self.is_fair(t.booking) {
+            return None;
+        }
 
         let released = self.actions(t, party, id).into_iter().map(|action| format!("{action:?}"));
         let all =
