@@ -188,6 +188,11 @@ features! {
         /// Pool work retimes only the own work that it reaches.
         OwnLocalRetiming,
     }
+
+    V20 {
+        /// An own step that is set up is finished, and planned pool work waits for it.
+        OwnStepsFinish,
+    }
 }
 
 impl Format {

@@ -160,8 +160,7 @@ impl Pass<'_> {
         };
 
         if !timing.has_demands(t) {
-            // A repair of the queues gives a delayed step its turn back, and other work its gap.
-            let may_pause = self.trigger == Trigger::Events && !timing.tracks_floor;
+            let may_pause = self.trigger == Trigger::Events && timing.plans_pauses;
             let (place, pauses) = fit(hours, &task, ready, may_pause)?;
             return keeps_setup(place).then_some(Task { start: place.start, end: place.end, pauses, ..task });
         }

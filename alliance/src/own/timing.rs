@@ -43,6 +43,8 @@ pub(super) struct Timing<'a> {
     pub(super) now: i64,
     /// An overdue step is assumed to need more time.
     pub(super) tracks_floor: bool,
+    /// A waiting step that is delayed into pool work keeps its turn, and pauses for that work.
+    pub(super) plans_pauses: bool,
 }
 
 /// A running task's pace at a time. Time in which it has paused for pool work does not count.
@@ -231,7 +233,7 @@ impl Timing<'_> {
         }
     }
 
-    /// A running task with its expected end. It pauses for pool work, so it never delays a buyer by itself.
+    /// A running task with its expected end. It pauses for the pool work in `hours`.
     pub(super) fn continued(&self, plan: &Plan, t: usize, hours: &Hours, trigger: Trigger) -> Task {
         let (mut task, now) = (plan.tasks[t], floor_tick(self.now));
         let spells = self.own_hours(plan, t, &task);

@@ -157,12 +157,20 @@ impl State {
         }
     }
 
+    /// The pool's time on a machine until now. A running step has paused for it, even if this entry
+    /// has removed that work.
+    pub(super) fn past_pool_time(&self, machine: &MachineId) -> impl Iterator<Item = Window> {
+        let now = floor_tick(self.now);
+        let line = self.stations().was(machine).into_iter().flat_map(|station| &station.line);
+
+        line.map(move |work| Window::new(floor_tick(work.start), ceil_tick(work.end).min(now)))
+            .filter(|past| past.start < past.end)
+    }
+
     pub(super) fn own_timing<'a>(&self, book: &'a Book, plan: &Plan) -> Timing<'a> {
-        // A running step has paused for pool work that this entry may have removed.
         let pool = |id: &MachineId| {
-            let [old, new] = [self.stations().was(id), self.stations().get(id)]
-                .map(|it| it.map(|it| pool_time(it)).unwrap_or_default());
-            Windows::union(old.between(0, floor_tick(self.now)).chain(new.iter().copied()))
+            let planned = self.stations().get(id).map(|station| pool_time(station)).unwrap_or_default();
+            Windows::union(self.past_pool_time(id).chain(planned.iter().copied()))
         };
         let shipment = |&order: &usize| {
             let lot = self.bookings().get(&book.orders[order].purchase?.booking)?;
@@ -190,6 +198,7 @@ impl State {
                 .map(|it| self.stations().get(&it.id).is_some_and(|it| it.down.is_some()))
                 .collect(),
             is_repair: false,
+            plans_pauses: !self.tracks_floor() && !self.has(Feature::OwnStepsFinish),
             tracks_floor: self.tracks_floor(),
         }
     }

@@ -15,6 +15,7 @@ mod remedies;
 mod reopening;
 mod replacing;
 mod reports;
+mod running;
 mod statement;
 mod tools;
 

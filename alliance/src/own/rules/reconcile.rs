@@ -4,7 +4,7 @@
 //! reserve, or make a late order later. Anything else is a fact: own work gives way, and the member is told what became late.
 //! So is a repair that saves a promise after a breakdown, for the member whose machine broke down, and one that leaves
 //! overtime in which other work runs, for the member who lent it. A repair of whole queues may also move frozen own work and use
-//! reserves, but makes no order late or later.
+//! reserves, but makes no order late or later, and interrupts no step.
 
 use crate::base::features::Feature;
 use crate::base::id::{BookingId, MemberId};
@@ -17,7 +17,7 @@ use crate::orders::booking::{Booking, DisturbanceKind, Status};
 use crate::orders::lots::Whole;
 use crate::own::book::Book;
 use crate::own::edit::Edit;
-use crate::own::plan::{Arrival, Outlook, Plan, Task};
+use crate::own::plan::{Arrival, Outlook, Plan, Stage, Task};
 use crate::own::reach::Reach;
 use crate::own::rows::Rows;
 use crate::own::timing::{ROLL_S, Timing, Trigger};
@@ -56,6 +56,41 @@ impl State {
 
         let push = push_of(command);
         let command = command.without_overtime();
+        let mut impacts = self.impacts_of(command);
+        if let Command::CommitPlan { kind: PlanKind::Repair, moves, .. } = command {
+            let saved = moves.iter().filter(|m| {
+                push == Push::WithinReserves
+                    && self.bookings().get(&m.booking).is_some_and(|lot| !lot.at_risk())
+            });
+            let members = saved.filter_map(|m| self.member_with_breakdown(self.bookings().was(&m.booking)?));
+            members.for_each(|member| raise(&mut impacts, member, Impact::WorkingTime));
+            self.absorb_dropped_overtime(moves, push, &mut impacts);
+        }
+        self.apply_impacts(impacts, push)?;
+
+        if self.has(Feature::OwnPurchaseLinks) {
+            for member in self.link_purchases() {
+                self.retime_member(&member, Impact::Everything);
+            }
+        }
+        Ok(())
+    }
+
+    /// Lets pool work wait for the running own steps that a fact has prolonged. A choice cannot
+    /// prolong them, and a member's edit has its own preview.
+    pub(crate) fn finish_running_own_steps(&mut self, command: &Command) {
+        let is_fact = push_of(command) == Push::Unlimited && command.own_edit().is_none();
+        if self.own.books.is_empty() || !is_fact || !self.has(Feature::OwnStepsFinish) {
+            return;
+        }
+
+        for (member, impact) in self.impacts_of(command.without_overtime()) {
+            self.let_running_steps_finish(&member, impact);
+        }
+    }
+
+    /// The members whose plans a command has outdated.
+    fn impacts_of(&self, command: &Command) -> BTreeMap<MemberId, Impact> {
         let mut impacts = self.machine_impacts();
         let mut raise = |member: &MemberId, impact: Impact| raise(&mut impacts, member, impact);
         self.own.plans.changed().for_each(|(member, ..)| raise(member, Impact::Times));
@@ -76,23 +111,7 @@ impl State {
                 _ => {}
             }
         }
-        if let Command::CommitPlan { kind: PlanKind::Repair, moves, .. } = command {
-            let saved = moves.iter().filter(|m| {
-                push == Push::WithinReserves
-                    && self.bookings().get(&m.booking).is_some_and(|lot| !lot.at_risk())
-            });
-            let members = saved.filter_map(|m| self.member_with_breakdown(self.bookings().was(&m.booking)?));
-            members.for_each(|member| raise(member, Impact::WorkingTime));
-            self.absorb_dropped_overtime(moves, push, &mut impacts);
-        }
-        self.apply_impacts(impacts, push)?;
-
-        if self.has(Feature::OwnPurchaseLinks) {
-            for member in self.link_purchases() {
-                self.retime_member(&member, Impact::Everything);
-            }
-        }
-        Ok(())
+        impacts
     }
 
     /// Work that a repair leaves without its overtime ends later. That is a fact for a member whose own work cannot be pushed.
@@ -223,7 +242,7 @@ impl State {
             ends_later(&plan.tasks[t], old)
                 && match keeps_reserves {
                     true => old.start < from || timing.is_fixed(before, t),
-                    false => timing.is_anchored(before, t),
+                    false => timing.is_anchored(before, t) || self.must_finish(old),
                 }
         };
         let is_later = |order: usize| {
@@ -250,6 +269,11 @@ impl State {
         plan.next_due = plan.next_due.min(before.next_due);
         self.changes.machines.extend(self.own.put_pushed_plan(Arc::new(plan), &reach));
         Ok(())
+    }
+
+    /// Whether no repair may interrupt a task.
+    fn must_finish(&self, task: &Task) -> bool {
+        task.stage == Stage::Running && self.has(Feature::OwnStepsFinish)
     }
 
     /// A booking starts from its own machines, unless the entry has also changed the member's plan or repairs its queues.

@@ -4,19 +4,16 @@ use super::machines::PAST_S;
 use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId, MemberId, PlantId};
 use crate::base::refusal::{Reason, Refusal, within};
-use crate::base::window::{Window, ceil_tick, floor_tick};
+use crate::base::window::{ceil_tick, floor_tick};
 use crate::capacity::registry::Role;
 use crate::command::{Caller, Event, Happening};
-use crate::orders::booking::DisturbanceKind;
-use crate::orders::disturbance::DisturbanceCause;
 use crate::own::book::Book;
 use crate::own::hours::Hours;
 use crate::own::plan::{HORIZON_S, Plan, Stage, Task};
 use crate::own::rows::Rows;
 use crate::own::timing::pace_of;
 use crate::own::view::pool_time;
-use crate::schedule::line::{Phase, Station};
-use crate::schedule::rescheduling::Cause;
+use crate::schedule::line::Station;
 use crate::shopfloor::pace::{Pace, implausible, question};
 use crate::shopfloor::reports::CountSource;
 use crate::state::State;
@@ -187,7 +184,9 @@ impl State {
 
         self.own.plans.put(member, Arc::new(plan));
         self.changes.machines.insert(event.machine.clone());
-        rest.into_iter().for_each(|rest| self.let_own_step_finish(&event.machine, rest));
+        if let Some(rest) = rest.filter(|_| !self.has(Feature::OwnStepsFinish)) {
+            self.let_own_step_finish(&event.machine, rest);
+        }
         Ok(())
     }
 
@@ -218,35 +217,6 @@ impl State {
 
         let here = self.own.plans.get(member)?.tasks.iter().filter(|task| task.machine == machine);
         here.filter(|task| task.stage != Stage::Waiting && !task.is_assumed).map(|task| task.start).max()
-    }
-
-    /// Lets pool work wait some minutes for a running own step, if its promise and reserve allow. Otherwise the own step pauses.
-    fn let_own_step_finish(&mut self, machine: &MachineId, rest: Window) {
-        let next =
-            self.stations().get(machine).and_then(|it| it.line.iter().find(|o| o.window().overlaps(&rest)));
-        let next =
-            next.filter(|o| o.phase == Phase::Planned && rest.end > self.now).and_then(|o| o.operation());
-        let Some((id, operation)) = next.filter(|(id, _)| !self.is_slot(id)) else { return };
-        let before = self.clone();
-        let reason = DisturbanceCause::Overrun.message();
-        let cause =
-            Cause { kind: DisturbanceKind::Overrun, machine: machine.clone(), reason, before: &before };
-        self.right_shift(&id, operation, rest.end, &cause);
-        let is_harmless = self.changes.bookings.values().all(|lot| {
-            let Some(was) = before.bookings().get(&lot.id).filter(|was| !Arc::ptr_eq(was, lot)) else {
-                return true;
-            };
-            let has_reserve =
-                lot.completes_at().is_some_and(|end| end + self.policy.promise_slack_s / 4 <= lot.promise.by);
-            let confidence =
-                |state: &State, it| state.confidence_bp(std::slice::from_ref(it), lot.promise.by);
-            has_reserve
-                && self.chain_fault(lot).is_none()
-                && confidence(self, lot) >= confidence(&before, was)
-        });
-        if !is_harmless {
-            *self = before;
-        }
     }
 }
 

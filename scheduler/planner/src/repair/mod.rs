@@ -14,6 +14,7 @@ mod running;
 pub use alone::LESS_LATE_S;
 #[doc(hidden)]
 pub use plan::Repair;
+pub(crate) use plan::queues_command;
 
 use crate::pool::{Pool, reserve};
 use crate::search::AllowedMoves;
@@ -102,16 +103,12 @@ pub fn left_shift(state: &State, machines: &BTreeSet<MachineId>) -> Option<Comma
         return None;
     }
 
-    for may_interrupt in [true, false] {
-        let moves =
-            Some(queues::left_shift(state, machines, may_interrupt)).filter(|moves| !moves.is_empty())?;
-        let command = plan::queues_command(moves, state.revision());
-        match state.after_plan(command.clone()) {
-            Ok(_) => return Some(command),
-            Err(refusal) => tracing::debug!(%refusal, may_interrupt, "the queues' times do not hold"),
-        }
-    }
-    None
+    let moves = Some(queues::left_shift(state, machines)).filter(|moves| !moves.is_empty())?;
+    let command = queues_command(moves, state.revision());
+
+    let checked = state.after_plan(command.clone());
+    checked.inspect_err(|refusal| tracing::debug!(%refusal, "the queues' times do not hold")).ok()?;
+    Some(command)
 }
 
 /// The best of some repairs in the `queued` turns, of one in free time, and of the search.

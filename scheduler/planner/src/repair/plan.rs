@@ -82,7 +82,7 @@ impl Repair {
 }
 
 /// The command for moves that have timed whole queues.
-pub(super) fn queues_command(moves: Vec<Move>, base_revision: u64) -> Command {
+pub(crate) fn queues_command(moves: Vec<Move>, base_revision: u64) -> Command {
     Command::of_plan_change(PlanChange {
         command: Command::CommitPlan {
             kind: PlanKind::Repair,

@@ -66,23 +66,22 @@ fn unreported_work_never_moves_a_booking() {
     let id = alliance.book(milling(2), &[("m1", hour(4))]);
     let booked = alliance.booking(&id).clone();
     alliance.tick(hour(1));
-    assert_eq!(minutes(&alliance, "A", 0), (60, 420), "it pauses for the booking");
+    assert_eq!(minutes(&alliance, "A", 0), (360, 600), "it no longer fits before the booking");
     alliance.tick(hour(3));
     assert_eq!(minutes(&alliance, "A", 0), (360, 600));
     assert_eq!(*alliance.booking(&id), booked);
 }
 
 #[test]
-fn pool_work_waits_minutes_for_a_running_step_only_within_its_promise() {
-    for (objective, delay_s, own_end) in [(Objective::Cheapest, 1200, 260), (Objective::Fastest, 0, 380)] {
+fn pool_work_waits_for_a_running_step_or_else_loses_its_place() {
+    for (objective, start) in [(Objective::Cheapest, Some(hour(4) + 1200)), (Objective::Fastest, None)] {
         let mut alliance = shop(true);
         add(&mut alliance, [job("A", 99, &[("m1", 4)])]);
         let id = alliance.try_book_on(milling(2), terms(objective), &[("m1", hour(4))], 0).unwrap();
         at(&mut alliance, EIGHT + 1200, "m1", started(&BookingId::of_own_order(1), 0));
-        assert_eq!(
-            (alliance.place(&id, 0).unwrap().1, minutes(&alliance, "A", 0).1),
-            (hour(4) + delay_s, own_end)
-        );
+
+        assert_eq!(minutes(&alliance, "A", 0), (20, 260));
+        assert_eq!(alliance.place(&id, 0).map(|(_, start, _)| start), start);
     }
 }
 

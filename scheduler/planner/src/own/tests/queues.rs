@@ -4,7 +4,7 @@ use super::*;
 use millpool_alliance::arrange::Layout;
 use millpool_alliance::command::{Event, Happening};
 use millpool_alliance::fulfilment::{Act, Action, DatedReport, Fulfil, PolicyChange, PolicyExtension, Rules};
-use millpool_alliance::{Operation, Terms};
+use millpool_alliance::{DisturbanceKind, Operation, Terms};
 
 fn floor() -> Alliance {
     let mut alliance = shop(true);
@@ -110,17 +110,60 @@ fn a_lot_without_slack_is_not_made_late_for_another() {
 }
 
 #[test]
-fn a_running_own_step_finishes_unless_the_lot_behind_it_would_be_late() {
-    for (by_h, start, status) in [(200, 600, OwnStatus::OnTime), (29, 480, OwnStatus::Late)] {
+fn a_running_own_step_finishes_even_if_the_lot_behind_it_has_no_slack() {
+    for by_h in [200, 29] {
         let mut alliance = floor();
         let own = start_own(&mut alliance, 14, 8);
         let behind = lot(&mut alliance, 20, 8, by_h);
         report(&mut alliance, hour(7), progress(&own, 0, hour(10)));
-        assert_eq!((on_m1(&alliance, behind).0, view(&alliance, "A").status), (start, status));
 
-        alliance.tick(hour(7) + MINUTE);
-        assert_eq!(view(&alliance, "A").outlook.is_known_late, status == OwnStatus::Late);
+        assert_eq!((minutes(&alliance, "A", 0), view(&alliance, "A").status), ((0, 600), OwnStatus::OnTime));
+        assert_eq!(causes(&alliance, &behind), [DisturbanceKind::Overrun]);
+        assert!(!alliance.booking(&behind).at_risk());
+
+        let (machine, start, _) = alliance.place(&behind, 0).unwrap();
+        assert_eq!((machine == "m1", start == hour(10)), (by_h == 200, by_h == 200));
     }
+}
+
+#[test]
+fn the_queue_keeps_its_sequence_behind_an_overdue_own_step() {
+    let mut alliance = floor();
+    start_own(&mut alliance, 100, 4);
+    let [first, second] = [4, 5].map(|start| lot(&mut alliance, 1, start, 100));
+
+    alliance.tick(hour(4) + 10 * MINUTE);
+
+    assert_eq!(minutes(&alliance, "A", 0), (0, 298));
+    assert_eq!([first, second].map(|id| on_m1(&alliance, id)), [(298, 358), (358, 418)]);
+}
+
+#[test]
+fn an_own_step_goes_on_first_after_a_breakdown() {
+    let mut alliance = floor();
+    start_own(&mut alliance, 100, 4);
+    let behind = lot(&mut alliance, 4, 4, 100);
+
+    report(&mut alliance, hour(1), down(hour(3)));
+    report(&mut alliance, hour(3), Happening::Up);
+
+    assert_eq!(minutes(&alliance, "A", 0), (0, 360));
+    let (machine, start, _) = alliance.place(&behind, 0).unwrap();
+    assert!(machine == "m2" || start >= hour(6), "{machine} at {start}");
+}
+
+#[test]
+fn no_repair_interrupts_a_running_own_step() {
+    let mut alliance = floor();
+    start_own(&mut alliance, 200, 4);
+    let id = lot(&mut alliance, 1, 4, 100);
+    let repair = |alliance: &Alliance, start_h| {
+        let moves = vec![move_to(&id.to_string(), 0, "m1", hour(start_h))];
+        crate::repair::queues_command(moves, alliance.revision)
+    };
+
+    assert_eq!(alliance.refused(operator(), repair(&alliance, 2)).reason, Reason::PlacementConflict);
+    alliance.ok(operator(), repair(&alliance, 5));
 }
 
 #[test]

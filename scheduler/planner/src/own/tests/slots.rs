@@ -56,3 +56,16 @@ fn own_work_in_a_slots_time_is_not_charged_to_its_buyer() {
         assert_eq!(alliance.state.ledger().charged_fen(&slot), Some(fen), "from {start} to {finish}");
     }
 }
+
+#[test]
+fn a_running_own_step_pauses_for_a_slot() {
+    let (mut alliance, slot) = with_slot();
+    let booked = alliance.place(&slot, 0);
+    add(&mut alliance, [job("a", 48, &[("m1", 1)])]);
+    let own = view(&alliance, "a").record.id();
+
+    at(&mut alliance, hour(1), "m1", started(&own, 0));
+
+    assert_eq!(alliance.place(&slot, 0), booked);
+    assert_eq!(minutes(&alliance, "a", 0), (60, 270));
+}

@@ -2,9 +2,8 @@
 
 use super::model::Queues;
 use super::timing::ADVANCE_MIN_S;
+use crate::prices::IDLE_FEN_PER_HOUR;
 
-/// What an hour is worth in which a machine would stand idle.
-const IDLE_FEN_PER_HOUR: i64 = 10_000;
 /// The first turns of a queue, before which idle time is filled from behind.
 const FRONT_TURNS: usize = 5;
 /// Most steps of a queue that are examined.

@@ -31,10 +31,11 @@ use model::Queues;
 use std::collections::BTreeSet;
 
 /// The moves that use the free time on some machines, and restore the reserves of the orders on them.
-pub(super) fn left_shift(state: View<'_>, machines: &BTreeSet<MachineId>, may_interrupt: bool) -> Vec<Move> {
-    let mut queues = Queues { may_interrupt, ..Queues::of(state, state.now()) };
+pub(super) fn left_shift(state: View<'_>, machines: &BTreeSet<MachineId>) -> Vec<Move> {
+    let mut queues = Queues::of(state, state.now());
     let machines = queues.indices(machines);
 
+    queues.end_pauses(&machines);
     queues.move_lapsed_steps(&machines);
     queues.use_idle_time(&machines);
     queues.hurry_orders(&machines);
@@ -49,6 +50,8 @@ pub(crate) fn make_room(state: View<'_>, edit: &Edit) -> Option<Edit> {
     let mut queues = Queues::of(state, edit.from);
     let machines = queues.indices(&ids.iter().cloned().collect());
     machines.iter().for_each(|machine| queues.machines[*machine].is_replanned = true);
+
+    queues.end_pauses(&machines);
 
     // An order that has let another pass may find a turn elsewhere.
     queues.hurry_orders(&machines);

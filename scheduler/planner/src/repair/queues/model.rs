@@ -21,8 +21,6 @@ pub(super) struct Queues<'a> {
     pub(super) state: View<'a>,
     /// No step moves to a start before this.
     pub(super) from: i64,
-    /// The pauses of running own steps may change. Their times are then only estimates.
-    pub(super) may_interrupt: bool,
     /// In the order of the state's stations, like the pool's.
     pub(super) machines: Vec<Machine<'a>>,
     pub(super) orders: Vec<Order>,
@@ -88,8 +86,6 @@ pub(super) struct Place {
     pub(super) occupation: Option<Occupation>,
     /// Pool work that counts on a changeover which other work has left behind.
     pub(super) has_tooling: bool,
-    /// An own step that is set up twice.
-    pub(super) is_interrupted: bool,
     /// The earliest start on this machine, if it replaces the step's floor.
     pub(super) earliest: Option<i64>,
 }
@@ -110,7 +106,7 @@ pub(super) enum Undo {
 
 impl Place {
     pub(super) fn new(machine: usize, window: Window) -> Place {
-        Place { machine, window, occupation: None, has_tooling: false, is_interrupted: false, earliest: None }
+        Place { machine, window, occupation: None, has_tooling: false, earliest: None }
     }
 }
 
@@ -173,7 +169,6 @@ impl<'a> Queues<'a> {
             state,
             from: ceil_tick(from),
             machines: state.stations().values().map(|station| Machine::of(state, station)).collect(),
-            may_interrupt: true,
             orders: Vec::new(),
             steps: Vec::new(),
             journal: Vec::new(),
@@ -187,7 +182,7 @@ impl<'a> Queues<'a> {
             .for_each(|own| queues.add_own_work(&own));
         state.open_bookings().for_each(|lot| queues.add_lot(lot));
 
-        // By their ends, so that an interrupted step follows the work that it pauses for.
+        // By their ends, so that a running step follows the work that it pauses for.
         for machine in &mut queues.machines {
             machine.queue.sort_by_key(|step| queues.steps[*step].end());
         }

@@ -1,9 +1,7 @@
-//! The objective of a repair, in fen: promises, then own due dates, then lateness and money.
+//! The objective of a repair, in fen: own due dates, then promises, then lateness and money.
 
 use super::model::{Place, Queues, Work};
 
-/// Taking down a step that is set up, besides the time that this takes. Only a promise in danger outweighs it.
-const INTERRUPTION_FEN: i64 = 150_000;
 /// The least gain that justifies another sequence.
 pub(super) const GAIN_MIN_FEN: i64 = 3_000;
 
@@ -34,9 +32,7 @@ impl Queues<'_> {
     }
 
     fn money_fen(&self, step: usize, place: Place) -> i64 {
-        let Work::Pool { lot, .. } = self.steps[step].work else {
-            return if place.is_interrupted { INTERRUPTION_FEN } else { 0 };
-        };
+        let Work::Pool { lot, .. } = self.steps[step].work else { return 0 };
         let machine = &self.machines[place.machine];
 
         // Overtime that is not firm is dropped when its work leaves. Firm overtime would be paid for nothing.

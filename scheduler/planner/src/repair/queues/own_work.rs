@@ -14,14 +14,38 @@ impl<'a> Queues<'a> {
             }
         }
 
-        let orders: Vec<Option<usize>> =
-            own.lots().map(|of| self.add_own_order(own, of, &machines)).collect();
+        let mut orders: Vec<Option<usize>> = vec![None; own.book.orders.len()];
+        for of in with_open_steps(own) {
+            orders[of.index] = self.add_own_order(own, of, &machines);
+        }
+
         for (index, order) in orders.iter().enumerate() {
             let Some(first) = order.map(|order| self.orders[order].steps.start) else { continue };
             if !self.steps[first].is_running() {
                 self.link_orders(own, index, first, &orders);
             }
         }
+    }
+
+    /// Lets the pool work that a running step pauses for wait instead, if it has the time. An import
+    /// or an assumed start can leave such a pause.
+    pub(super) fn end_pauses(&mut self, machines: &[usize]) {
+        for &machine in machines {
+            let mark = self.journal.len();
+            let Some(step) = self.paused_step(machine) else { continue };
+
+            if self.steps[step].place.and_then(|place| self.take_turn(step, place, 0)).is_none() {
+                self.undo(mark);
+            }
+        }
+    }
+
+    fn paused_step(&self, machine: usize) -> Option<usize> {
+        let queue = &self.machines[machine].queue;
+        let turn = queue.iter().position(|step| self.steps[*step].is_running())?;
+
+        let is_paused = turn > 0 && self.steps[queue[turn - 1]].end() > self.state.now();
+        Some(queue[turn]).filter(|step| is_paused && !self.steps[*step].is_fixed)
     }
 
     /// Returns the order's index; None if it has no planned step.
@@ -43,10 +67,7 @@ impl<'a> Queues<'a> {
         for (k, task) in open.clone() {
             let machine = task.machine.and_then(|m| machines[m as usize]);
             let Some((machine, window)) = machine.zip(task.window()) else { continue };
-            let line = &self.machines[machine].station.line;
             let is_running = task.stage == Stage::Running;
-            let is_interrupted = task.pauses
-                || is_running && line.iter().any(|it| it.end > self.state.now() && it.end < window.end);
 
             let seat = Seat { number: of.record.number, step: k as u32, machine: task.machine? };
             let work = Work::Own {
@@ -56,10 +77,10 @@ impl<'a> Queues<'a> {
                 keeps_setup: task.set_up_since.is_some(),
                 is_running,
             };
-            let place = Place { is_interrupted, ..Place::new(machine, window) };
+            let place = Place::new(machine, window);
             let step = self.add_step(Step {
                 floor: self.own_floor(own, of, k, task).into(),
-                is_fixed: own.is_anchored(of, k) || is_split,
+                is_fixed: own.is_anchored(of, k) || is_split || task.pauses,
                 ..Step::new(work, order, Some(place), latest_end)
             });
 
@@ -82,9 +103,6 @@ impl<'a> Queues<'a> {
         if task.stage == Stage::Running {
             return millpool_alliance::window::floor_tick(self.state.now());
         }
-        if task.pauses {
-            return task.start;
-        }
 
         let finished = k.checked_sub(1).filter(|before| !of.route[*before].is_open());
         let handed_on = finished.map_or(0, |before| of.route[before].ready_at(&of.order.steps[before]));
@@ -105,4 +123,17 @@ impl<'a> Queues<'a> {
             }
         }
     }
+}
+
+/// A member's orders and sub-lots that have an open step. Most of a book is finished work.
+fn with_open_steps<'a>(own: &OwnPlan<'a>) -> Vec<OrderView<'a>> {
+    let mut orders = Vec::new();
+    let mut task = 0;
+
+    while let Some(skipped) = own.plan.tasks[task..].iter().position(Task::is_open) {
+        let (of, k) = own.step_of((task + skipped) as u32);
+        task += skipped + of.route.len() - k;
+        orders.push(of);
+    }
+    orders
 }

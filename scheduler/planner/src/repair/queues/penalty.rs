@@ -3,15 +3,12 @@
 //! An order that ends just in time is as likely to be late as not. So it already counts half of its weight, and less the more
 //! working time is left as a reserve. That makes the order with slack wait.
 
+use crate::prices::{OWN_ORDER_FEN, PROMISE_FEN};
 use crate::view::View;
 use millpool_alliance::own::Priority;
 use millpool_alliance::{Booking, Operation, TICK_S, Windows};
 
 const HOUR_S: i64 = 3600;
-/// A broken promise.
-const PROMISE_FEN: i64 = 600_000;
-/// A late own order of normal priority.
-const OWN_ORDER_FEN: i64 = 550_000;
 /// This much lateness counts as much again.
 const LATENESS_S: i64 = 72 * HOUR_S;
 /// The reserve that leaves no risk: a fixed part, one for each step, and a multiple of the work.
@@ -52,10 +49,9 @@ impl DueDatePenalty {
         priority: Priority,
         work_s: impl Iterator<Item = i64>,
     ) -> DueDatePenalty {
-        let weight_fen = OWN_ORDER_FEN * priority.weight() / Priority::Normal.weight();
         DueDatePenalty {
             due,
-            weight_fen: weight_fen.min(PROMISE_FEN),
+            weight_fen: OWN_ORDER_FEN * priority.weight() / Priority::Normal.weight(),
             reserve_s: OWN_RESERVE_PERCENT * reserve_s(work_s) / 100,
             wanted: due,
             tardiness_fen: 0,

@@ -173,21 +173,16 @@ impl Queues<'_> {
     /// A step's earliest place at a turn.
     fn timed(&self, step: usize, place: Place, turn: usize) -> Option<Place> {
         let free = self.free_at(place.machine, turn);
-        if self.steps[step].is_fixed {
+        // No work is put ahead of a running step.
+        if self.steps[step].is_fixed || self.steps[step].is_running() && turn > 0 {
             return self.holds(step, place, turn).then_some(place);
         }
 
         let from = free.max(self.ready_at(step, place));
         match self.steps[step].work {
-            Work::Own { left_s, setup_s, keeps_setup, is_running, .. } => {
-                let is_interrupted = is_running && turn > 0;
-                let made_s = match is_interrupted {
-                    false if keeps_setup && self.follows_pool_work(place.machine, turn) => -setup_s,
-                    false => 0,
-                    true if self.may_interrupt => self.room_s(place.machine) - setup_s,
-                    true => return None,
-                };
-                self.fit_own(Place { is_interrupted, ..place }, from, left_s - made_s)
+            Work::Own { left_s, setup_s, keeps_setup, .. } => {
+                let loses_setup = keeps_setup && self.follows_pool_work(place.machine, turn);
+                self.fit_own(place, from, if loses_setup { left_s + setup_s } else { left_s })
             }
             Work::Pool { lot, .. } => {
                 let family = self.family_at(place.machine, turn);
@@ -221,14 +216,6 @@ impl Queues<'_> {
                 machine.station.machine.changeover_s(family.as_deref(), &work.family) <= work.changeover_s
             });
         is_free && keeps_changeover && is_reached(self.fed_at(step, place.machine))
-    }
-
-    /// The working time that a running own step has before the first step of its queue.
-    fn room_s(&self, machine: usize) -> i64 {
-        let machine = &self.machines[machine];
-        let from = machine.free_from.max(ceil_tick(self.state.now()));
-
-        machine.working.work_between(from, self.steps[machine.queue[0]].start().max(from))
     }
 
     fn fit_own(&self, place: Place, from: i64, work_s: i64) -> Option<Place> {

@@ -37,14 +37,14 @@ pub(super) struct Change {
 }
 
 impl Queues<'_> {
-    /// Hurries the orders on some machines that are short of reserve or interrupted, the most urgent first.
+    /// Hurries the orders on some machines that are short of reserve, the most urgent first.
     pub(super) fn hurry_orders(&mut self, machines: &[usize]) {
         let steps =
             machines.iter().flat_map(|machine| &self.machines[*machine].queue).map(|step| &self.steps[*step]);
         let mut urgent = BTreeSet::new();
         for step in steps {
             let fen = self.urgency_fen(step.order);
-            if fen >= GAIN_MIN_FEN || step.place.is_some_and(|place| place.is_interrupted) {
+            if fen >= GAIN_MIN_FEN {
                 urgent.insert((-fen, step.order));
             }
         }
@@ -199,9 +199,7 @@ impl Queues<'_> {
     fn overtakings(&self, step: usize) -> Option<Vec<Change>> {
         let place = self.steps[step].place?;
         let present = self.turn_of(step)?;
-        if self.steps[step].is_fixed
-            || self.ready_at(step, place) >= place.window.start && !place.is_interrupted
-        {
+        if self.steps[step].is_fixed || self.ready_at(step, place) >= place.window.start {
             return Some(Vec::new());
         }
 

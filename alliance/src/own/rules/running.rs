@@ -1,0 +1,157 @@
+//! An own step that is set up is finished. When it takes longer, the pool work behind it waits, as
+//! it does behind a pool operation.
+//!
+//! It still pauses for an hourly slot, for pool work that its machinist has started, and where its
+//! planner has accepted a preview with that pause.
+
+use super::reconcile::Impact;
+use crate::base::id::MemberId;
+use crate::base::window::{Window, Windows, floor_tick};
+use crate::orders::booking::DisturbanceKind;
+use crate::orders::disturbance::DisturbanceCause;
+use crate::own::book::Book;
+use crate::own::hours::Hours;
+use crate::own::plan::{Plan, Stage, Task};
+use crate::own::timing::Trigger;
+use crate::schedule::line::{Occupation, Phase, Station, Use};
+use crate::schedule::rescheduling::Cause;
+use crate::state::State;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// The time for which a running own step still needs its machine.
+struct Rest {
+    /// Its machine before this entry.
+    station: Arc<Station>,
+    /// Its end before this entry; 0 if it has only just started.
+    planned_end: i64,
+    window: Window,
+}
+
+impl Rest {
+    /// Whether the step was planned to pause for some work before this entry.
+    fn pauses_for(&self, work: &Occupation) -> bool {
+        let is_same = |old: &Occupation| old.purpose == work.purpose && old.start == work.start;
+        work.start < self.planned_end && self.station.line.iter().any(is_same)
+    }
+}
+
+impl State {
+    /// Delays or displaces the pool work that a member's running steps now reach.
+    pub(super) fn let_running_steps_finish(&mut self, member: &MemberId, impact: Impact) {
+        for rest in self.rests(member, impact) {
+            self.clear(&rest);
+        }
+    }
+
+    /// The rests of a member's running steps, on the machines that have planned pool work.
+    fn rests(&self, member: &MemberId, impact: Impact) -> Vec<Rest> {
+        let Some((book, plan)) = self.own.books.get(member).zip(self.own.plans.get(member)) else {
+            return Vec::new();
+        };
+        if !plan.tasks.iter().any(|task| self.contested_station(book, task).is_some()) {
+            return Vec::new();
+        }
+
+        let mut plan = Plan::clone(plan);
+        plan.assume_progress(book, self.now);
+        if impact >= Impact::WorkingTime {
+            self.roll_working_time(book, &mut plan);
+        }
+
+        let timing = self.own_timing(book, &plan);
+        let mut rests = Vec::new();
+        for (t, task) in plan.tasks.iter().enumerate() {
+            let Some((station, m)) = self.contested_station(book, task).zip(task.machine) else { continue };
+            let mut rest = self.rest_as_planned(member, station, task);
+
+            let hours = Hours::new(&plan.working[m as usize].windows, self.firm_pool_time(station, &rest));
+            let continued = timing.continued(&plan, t, &hours, Trigger::Events);
+
+            // A step with no work left may only lack its report.
+            if continued.left_s > 0 {
+                rest.window.end = continued.end;
+                rests.push(rest);
+            }
+        }
+        rests
+    }
+
+    /// The machine of a step that is known to be running, if it has planned pool work. An offline
+    /// plant works from its last dispatch list, so nothing moves there.
+    fn contested_station(&self, book: &Book, task: &Task) -> Option<&Arc<Station>> {
+        let machine = task.machine.filter(|_| task.stage == Stage::Running && !task.is_assumed)?;
+        let station = self.stations().get(&book.machines[machine as usize].id)?;
+        let is_online = self.silences().get(&station.machine.plant).is_none();
+
+        (is_online && station.line.iter().any(|work| work.phase == Phase::Planned)).then_some(station)
+    }
+
+    /// What was known of a running step before this entry. Its window is still empty.
+    fn rest_as_planned(&self, member: &MemberId, station: &Arc<Station>, task: &Task) -> Rest {
+        let is_same =
+            |old: &&Task| (old.stage, old.machine, old.start) == (Stage::Running, task.machine, task.start);
+        let old = self.own.plans.was(member).and_then(|plan| plan.tasks.iter().find(is_same));
+        let now = floor_tick(self.now);
+
+        Rest {
+            station: self.stations().was(station.id()).unwrap_or(station).clone(),
+            planned_end: old.map_or(0, |old| old.end),
+            window: Window::new(now, now),
+        }
+    }
+
+    fn waits_for(&self, work: &Occupation, rest: &Rest) -> bool {
+        let is_slot = work.operation().is_some_and(|(id, _)| self.is_slot(&id));
+        work.phase == Phase::Planned && !is_slot && !rest.pauses_for(work)
+    }
+
+    /// The pool's time on a machine that is past, or does not wait.
+    fn firm_pool_time(&self, station: &Station, rest: &Rest) -> Windows {
+        let firm = station.line.iter().filter(|work| !self.waits_for(work, rest)).map(Occupation::window);
+        Windows::union(self.past_pool_time(station.id()).chain(firm))
+    }
+
+    /// Moves the pool work that is planned during a rest behind it, or else takes its place.
+    fn clear(&mut self, rest: &Rest) {
+        let machine = rest.station.id();
+        let line = self.stations().get(machine).into_iter().flat_map(|station| &station.line);
+        let is_in_the_way =
+            |work: &&Occupation| work.window().overlaps(&rest.window) && self.waits_for(work, rest);
+        let in_the_way: Vec<Occupation> = line.filter(is_in_the_way).copied().collect();
+        if in_the_way.is_empty() {
+            return;
+        }
+
+        let before = self.clone();
+        let cause = Cause {
+            kind: DisturbanceKind::Overrun,
+            machine: machine.clone(),
+            reason: DisturbanceCause::Overrun.message(),
+            before: &before,
+        };
+
+        // The last one moves first, which keeps their sequence.
+        let mut lots = BTreeSet::new();
+        for (id, operation) in in_the_way.iter().rev().filter_map(Occupation::operation) {
+            if self.right_shift(&id, operation, rest.window.end, &cause).is_none() {
+                self.displace(&id, operation, &cause);
+            }
+            lots.insert(id);
+        }
+
+        self.edit_station(machine, |station| remove_tooling(station, rest.window));
+        self.resolve_conflicts([machine.clone()].into(), lots, &cause);
+    }
+}
+
+/// Removes the changeovers that displaced work has left for its followers during a period.
+fn remove_tooling(station: &mut Station, period: Window) {
+    let is_in_the_way = |work: &Occupation| {
+        work.purpose == Use::Tooling && work.phase == Phase::Planned && work.window().overlaps(&period)
+    };
+
+    while let Some(at) = station.line.iter().position(is_in_the_way) {
+        station.remove_tooling(at);
+    }
+}
