@@ -24,7 +24,8 @@ use std::path::{Path, PathBuf};
 /// Book an order and print the promise.
 #[derive(Args, Debug)]
 #[command(after_help = "\
-By default, this books the cheapest option that meets the due date. If none does, it books the cheapest that meets \
+By default, this books an option that meets the due date, at the lowest price or up to 20 % more if that avoids a \
+queue; --cheapest always takes the lowest price. If no option meets the due date, it books the cheapest that meets \
 --by, or the earliest if --by is not given. With a saved quote it books the option marked cheapest, which may be \
 late. A saved option is booked as quoted while its time is still free; otherwise it is rescheduled, but never later \
 or at a higher price than quoted.
@@ -179,8 +180,11 @@ fn terms(args: &BookArgs, option: Option<&Choice>, clock: &Clock) -> Result<Term
     let price = option.and_then(|option| option.price.as_ref()).map(|price| price.total_fen);
     // Who takes an option by its number wants what it is best for, also if it has to be placed anew.
     let by_number = option.filter(|_| args.option.is_some());
+    let is_chosen = option.is_some() || args.cheapest || args.fastest || args.greenest;
+    let objective = if is_chosen { by_number.map_or(objective(args), aim) } else { Objective::Unspecified };
+
     Ok(Terms {
-        objective: by_number.map_or(objective(args), aim).into(),
+        objective: objective.into(),
         promised_by_s: by.or(option.map(|option| option.promised_by_s)).unwrap_or(0),
         price_max_fen: args.at_most.or(price).unwrap_or(0),
     })

@@ -338,3 +338,18 @@ async fn a_changeover_left_by_a_cancelled_lot_is_in_the_plan() {
     let for_buyer = shop.buyer.plan().get_plan(v1::GetPlanRequest::default()).await.unwrap().into_inner();
     assert_eq!(for_buyer.changeovers, []);
 }
+
+#[tokio::test]
+async fn only_a_booking_without_an_objective_pays_more_to_avoid_a_queue() {
+    let rates =
+        |machine: &mut v1::Machine| machine.rate_fen_per_hour += if machine.id == "m2" { 3000 } else { 0 };
+    let shop = Shop::with(2, &ONE_SHIFT, rates).await;
+    let cheapest = v1::Terms { objective: v1::Objective::Cheapest.into(), ..Default::default() };
+
+    for (quantity, terms, machine) in
+        [(160, Some(cheapest), "m1"), (10, Some(cheapest), "m1"), (10, None, "m2")]
+    {
+        let booked = shop.book(v1::BookRequest { terms, ..booking(shop.lot(quantity, 20)) }).await.unwrap();
+        assert_eq!(booked.booking.unwrap().assignments[0].machine_id, machine);
+    }
+}

@@ -36,10 +36,24 @@ impl BookingRequest {
     /// The command for the best option, for benchmarks. Other work moves only if it `may_move`.
     #[doc(hidden)]
     pub fn best_command(&self, state: &State, pool: &Pool, may_move: bool) -> Result<Command, Refusal> {
-        let request =
-            self.placement_request(AllowedMoves { moves: may_move, ..AllowedMoves::of(&self.order) });
-        let best =
-            plan_booking(View::of(state), pool, &crate::operator(), self, request).options?.swap_remove(0);
+        let allowed = AllowedMoves { moves: may_move, ..AllowedMoves::of(&self.order) };
+        self.command_for(View::of(state), pool, self.placement_request(allowed))
+    }
+
+    /// The same for a buyer who names no objective.
+    #[doc(hidden)]
+    pub fn balanced_command(&self, state: &State, pool: &Pool) -> Result<Command, Refusal> {
+        let request = self.placement_request(AllowedMoves::of(&self.order));
+        self.command_for(View::of(state), pool, PlacementRequest { is_balanced: true, ..request })
+    }
+
+    fn command_for(
+        &self,
+        state: View<'_>,
+        pool: &Pool,
+        request: PlacementRequest<'_>,
+    ) -> Result<Command, Refusal> {
+        let best = plan_booking(state, pool, &crate::operator(), self, request).options?.swap_remove(0);
 
         Ok(self.command(best.layout, best.claims))
     }

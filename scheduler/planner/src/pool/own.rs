@@ -64,9 +64,7 @@ impl Pool {
         order: &Order,
         mut search: impl FnMut(&Pool) -> T,
     ) -> Vec<T> {
-        let is_on_route = |m: usize| order.route.iter().any(|it| it.class == self.stations[m].machine.class);
-        let machines: Vec<usize> =
-            (0..self.stations.len()).filter(|m| self.has_own_work(*m) && is_on_route(*m)).collect();
+        let machines = self.with_own_work_for(order);
         if machines.is_empty() {
             return vec![search(self)];
         }
@@ -77,6 +75,24 @@ impl Pool {
             search(&pool)
         };
         self.cuts(state, order, &machines).into_iter().map(at_cut).collect()
+    }
+
+    /// The result of `search` for an order that leaves all own work at its planned places.
+    pub(crate) fn around_own_work<T>(&self, order: &Order, search: impl FnOnce(&Pool) -> T) -> T {
+        let machines = self.with_own_work_for(order);
+        if machines.is_empty() {
+            return search(self);
+        }
+
+        let mut pool = self.clone();
+        pool.cut_own_work(i64::MAX, &machines);
+        search(&pool)
+    }
+
+    /// The machines with own work that are of a class on an order's route.
+    fn with_own_work_for(&self, order: &Order) -> Vec<usize> {
+        let is_on_route = |m: usize| order.route.iter().any(|it| it.class == self.stations[m].machine.class);
+        (0..self.stations.len()).filter(|m| self.has_own_work(*m) && is_on_route(*m)).collect()
     }
 
     /// A copy without a member's waiting own work.

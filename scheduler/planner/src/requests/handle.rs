@@ -67,6 +67,8 @@ pub struct Handle {
     actor: Option<Arc<Actor>>,
     /// Its bookings are refused if this is booked already.
     unique: Option<Arc<OrderLine>>,
+    /// Its bookings count waiting and load beside the price.
+    is_balanced: bool,
 }
 
 impl Handle {
@@ -91,6 +93,7 @@ impl Handle {
                 turns,
                 actor: None,
                 unique: None,
+                is_balanced: false,
                 in_doubt: false,
             },
             tasks,
@@ -134,6 +137,12 @@ impl Handle {
     #[doc(hidden)]
     pub fn booking_once(&self, line: Option<OrderLine>) -> Self {
         Handle { unique: line.map(Arc::new), ..self.clone() }
+    }
+
+    /// Sets whether its bookings count waiting and load beside the price.
+    #[doc(hidden)]
+    pub fn balancing(self, is_balanced: bool) -> Self {
+        Handle { is_balanced, ..self }
     }
 
     /// Sets the plants that are disconnected. They work from their last dispatch lists, so for this term plans and repairs
@@ -258,6 +267,7 @@ impl Handle {
             Task::Write(Box::new(Write {
                 actor: self.actor.clone(),
                 unique: self.unique.clone(),
+                is_balanced: self.is_balanced,
                 caller,
                 request,
                 intent,
@@ -365,6 +375,7 @@ impl WeakHandle {
             turns,
             actor: None,
             unique: None,
+            is_balanced: false,
             in_doubt: false,
         })
     }

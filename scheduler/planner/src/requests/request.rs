@@ -24,6 +24,8 @@ pub(crate) struct Write {
     pub(crate) intent: Intent,
     /// It is refused if the caller has a booking of this line.
     pub(crate) unique: Option<Arc<OrderLine>>,
+    /// A booking counts waiting and load beside the price.
+    pub(crate) is_balanced: bool,
     /// A booking that would be late is refused, so that the slow path can try first.
     pub(crate) on_time_only: bool,
     pub(crate) placement_retries: u32,

@@ -6,6 +6,7 @@
 //! splitting, overtime and moves is a strategy of its own, so allowing one more only adds options.
 //! The search is deterministic, and bounded by counts.
 
+mod balance;
 mod chain;
 mod ejection;
 mod front;
@@ -234,13 +235,26 @@ impl<'a> Search<'a> {
         admitted
     }
 
+    /// What an ordinary order without an objective gets in place of the `cheapest` option. A repeat
+    /// order stays with the plants that it prefers.
+    fn balanced(&self, cheapest: &PlacementOption) -> Option<PlacementOption> {
+        let request = self.context.request;
+        let applies = request.is_balanced && self.is_ordinary && request.order.preferred_plants().is_empty();
+
+        if applies { balance::better_than(self.context, cheapest) } else { None }
+    }
+
     fn finish(mut self) -> Result<Found, Refusal> {
-        let options = self.admitted();
+        let mut options = self.admitted();
         let Some(best) = options.first() else {
             return Err(refusal::explain(self.context, &self.options, self.is_cut_short));
         };
 
         let is_cut_short = self.is_cut_short && self.context.rank(best).is_late();
+        if let Some(balanced) = self.balanced(best) {
+            options.insert(0, balanced);
+        }
+
         Ok(Found { options, is_ordinary: self.is_ordinary, is_cut_short })
     }
 }

@@ -28,6 +28,8 @@ pub(crate) struct PlacementRequest<'a> {
     pub(crate) proposed: Option<&'a Proposed>,
     /// The caller also wants the best options for the other objectives.
     pub(crate) lists_options: bool,
+    /// The buyer has named no objective, so waiting and load count beside the price.
+    pub(crate) is_balanced: bool,
     /// Has the last word on any option but a plain one.
     pub(crate) is_valid: &'a dyn Fn(&PlacementOption) -> bool,
 }
@@ -113,6 +115,7 @@ impl<'a> PlacementRequest<'a> {
             staying: None,
             proposed: None,
             lists_options: false,
+            is_balanced: false,
             is_valid: &|_| true,
         }
     }

@@ -386,6 +386,7 @@ fn a_quoted_placement_needs_time_for_notice() {
             request: None,
             intent,
             unique: None,
+            is_balanced: false,
             on_time_only: false,
             placement_retries: 0,
             refusal_retries: 0,

@@ -45,6 +45,7 @@ pub(super) async fn book_under(
 ) -> Result<v1::BookResponse, Status> {
     let automatic = Automatic::of(request.order.as_ref());
     let unique = unique_line(&request);
+    let is_balanced = leaves_choice(&request);
     // This comes first, because an order that is booked already may be invalid by now.
     let checked = unique.as_ref().map_or(Ok(()), |line| check_unique(&core, &caller, line));
     let row = super::quotations::single_row::guard(&core, &caller, request.order.as_ref()).await?;
@@ -60,8 +61,8 @@ pub(super) async fn book_under(
     let outcome = match read {
         Ok((wish, lots, claims)) => {
             let (buyer, order) = (caller.id.clone(), wish.order.clone());
-            let booked =
-                core.planner.booking_once(unique).book_option(caller, Some(key), wish, lots, claims).await;
+            let planner = core.planner.booking_once(unique).balancing(is_balanced);
+            let booked = planner.book_option(caller, Some(key), wish, lots, claims).await;
             booked
                 .inspect_err(|failure| core.insights.count(&buyer, &order, failure))
                 .map_err(status::failure)?
@@ -77,6 +78,12 @@ pub(super) async fn book_under(
     });
     let notes = order::shown(notes.into_iter().flatten().chain(learned).flatten());
     Ok(v1::BookResponse { header: Some(header), booking: Some(booking), notes })
+}
+
+/// Whether a request names neither an objective nor an option.
+fn leaves_choice(request: &v1::BookRequest) -> bool {
+    let objective = request.terms.map_or(v1::Objective::Unspecified, |terms| terms.objective());
+    objective == v1::Objective::Unspecified && request.option.is_none()
 }
 
 /// The line that a request may book only once.

@@ -468,6 +468,7 @@ impl Planner {
             request: None,
             intent,
             unique: None,
+            is_balanced: false,
             on_time_only: false,
             placement_retries: 0,
             refusal_retries: 0,

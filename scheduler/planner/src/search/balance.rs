@@ -1,0 +1,96 @@
+//! Waiting and load have a price, so that work does not queue for days on the cheapest machines.
+//!
+//! A queue there leaves no room for the plant's own orders, which arrive at short notice. So a buyer
+//! who names no objective may pay more than the lowest price, if that gets the work done
+//! clearly sooner or on machines with less to do. Such a place never delays own work.
+
+use super::option::PlacementOption;
+use super::request::{Context, PlacedLot};
+use crate::pool::{Pool, reserve};
+use crate::prices::{LOAD_FEN_PER_HOUR, WAIT_FEN_PER_HOUR};
+use crate::view::View;
+use millpool_alliance::line::{Occupation, Station};
+use millpool_alliance::{MachineId, Window};
+use millpool_solver::{self as solver, Job, Placement};
+
+const HOUR_S: i64 = 3600;
+/// The most that the buyer pays above the lowest price that is on time.
+const PREMIUM_MAX_PERCENT: i64 = 20;
+/// A machine's load is that of this period from now.
+const LOAD_PERIOD_S: i64 = 48 * HOUR_S;
+/// Most placements that get a forecast.
+const FORECASTS_MAX: usize = 3;
+
+/// An option that is on time, and better than the `cheapest` once waiting and load are counted.
+pub(super) fn better_than(context: Context<'_>, cheapest: &PlacementOption) -> Option<PlacementOption> {
+    let Context { state, pool, request } = context;
+    let most_fen = cheapest.price_fen() * (100 + PREMIUM_MAX_PERCENT) / 100;
+    let job = Job {
+        budget: Some(most_fen),
+        deadline: Some(pool.work_by(request.order, cheapest.candidate.completes_at)),
+        ..pool.order_job(state, request.order, request.terms).ok()?
+    };
+
+    let search = |pool: &Pool| {
+        pool.with_notice(state, &job, |job| solver::place_options(&pool.shop, &pool.lines, job))
+    };
+    let mut placements = pool.around_own_work(request.order, search);
+    placements.sort_by_cached_key(|placement| placement_fen(context, placement));
+
+    let is_allowed =
+        |option: &PlacementOption| context.rank(option).is_on_time() && option.price_fen() <= most_fen;
+    let mut options =
+        placements.iter().take(FORECASTS_MAX).filter_map(|placement| option_of(context, placement));
+    let best = options.find(is_allowed)?;
+
+    (option_fen(state, &best) < option_fen(state, cheapest)).then_some(best)
+}
+
+fn option_of(context: Context<'_>, placement: &Placement) -> Option<PlacementOption> {
+    let lot = PlacedLot {
+        quantity: context.request.order.quantity,
+        places: reserve::places(context.pool, &placement.steps),
+        charge_fen: placement.charge,
+    };
+    context.option(context.state, &[lot], Vec::new())
+}
+
+fn placement_fen(Context { state, pool, .. }: Context<'_>, placement: &Placement) -> i64 {
+    let places = reserve::places(pool, &placement.steps);
+    let load =
+        places.iter().map(|place| load_fen(state, &place.machine, Window::new(place.start, place.end)));
+
+    placement.charge + wait_fen(state, pool.second(placement.completion)) + load.sum::<i64>()
+}
+
+fn option_fen(state: View<'_>, option: &PlacementOption) -> i64 {
+    let places = option.candidate.seats.iter().zip(&option.candidate.ends);
+    let load = places.map(|((machine, start), end)| load_fen(state, machine, Window::new(*start, *end)));
+
+    option.price_fen() + wait_fen(state, option.candidate.completes_at) + load.sum::<i64>()
+}
+
+fn wait_fen(state: View<'_>, until: i64) -> i64 {
+    (until - state.now()) * WAIT_FEN_PER_HOUR / HOUR_S
+}
+
+/// The hours of work in a place, priced by the share of its machine's time that is taken.
+fn load_fen(state: View<'_>, machine: &MachineId, place: Window) -> i64 {
+    let Some(station) = state.stations().get(machine) else { return 0 };
+    let period = Window::new(state.now(), state.now() + LOAD_PERIOD_S);
+    let open_s = station.open.work_between(period.start, period.end).max(HOUR_S);
+
+    let full_fen = station.open.work_between(place.start, place.end) * LOAD_FEN_PER_HOUR / HOUR_S;
+    full_fen * taken_s(state, station, period).min(open_s) / open_s
+}
+
+/// The lent time in a period that pool work and own work take.
+fn taken_s(state: View<'_>, station: &Station, period: Window) -> i64 {
+    let own = state.own_line(station).into_iter().flat_map(|line| line.iter().map(|held| held.planned));
+    let places = station.line.iter().map(Occupation::window).chain(own);
+
+    places
+        .filter(|place| place.overlaps(&period))
+        .map(|place| station.open.work_between(place.start.max(period.start), place.end.min(period.end)))
+        .sum()
+}

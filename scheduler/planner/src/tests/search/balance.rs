@@ -1,0 +1,68 @@
+//! A booking without an objective counts waiting and load.
+
+use super::*;
+use crate::optimise::Problem;
+
+/// A mill at 100 CNY an hour that is full for some days, and a free one.
+fn beside_a_queue(days: usize, yuan: i64) -> Alliance {
+    let mut alliance = plants();
+    alliance.lend(rated("cheap", "ya-1", Mill, 100), &weekdays(8, 17));
+    fill(&mut alliance, days);
+
+    alliance.lend(rated("free", "ya-1", Mill, yuan), &weekdays(8, 17));
+    alliance
+}
+
+fn place_balanced(alliance: &mut Alliance, order: &Order) -> BookingId {
+    let wanted = wanted(order, Objective::Cheapest);
+    let command = wanted.balanced_command(&alliance.state, &pool(alliance)).unwrap();
+
+    alliance.ok(buyer("bo"), command).lots()[0].id
+}
+
+fn machine_of(alliance: &Alliance, id: BookingId) -> String {
+    alliance.place(&id, 0).unwrap().0
+}
+
+#[test]
+fn work_leaves_a_queue_for_at_most_a_fifth_more() {
+    for (days, yuan, machine) in [(4, 110, "free"), (4, 130, "cheap"), (0, 110, "cheap")] {
+        let mut alliance = beside_a_queue(days, yuan);
+        let id = place_balanced(&mut alliance, &pieces(4, time(30, 17)));
+
+        assert_eq!(machine_of(&alliance, id), machine, "{days} days, {yuan} CNY");
+        assert_eq!(deal(&alliance, id).by, time(30, 17));
+    }
+}
+
+#[test]
+fn the_lowest_price_and_a_budget_still_hold() {
+    let mut alliance = beside_a_queue(4, 110);
+    let order = pieces(4, time(30, 17));
+    let cheapest = place(&mut alliance, &order, Objective::Cheapest);
+    assert_eq!(machine_of(&alliance, cheapest), "cheap");
+
+    let budget_fen = Some(deal(&alliance, cheapest).fen);
+    let limited = place_balanced(&mut alliance, &Order { budget_fen, ..order });
+    assert_eq!(machine_of(&alliance, limited), "cheap");
+}
+
+#[test]
+fn optimisation_sends_work_back_to_a_queue_only_if_that_pays_for_the_wait() {
+    for (yuan, returns) in [(110, false), (400, true)] {
+        let mut alliance = beside_a_queue(0, yuan);
+        for day in 0..4 {
+            let order = Order { release: time(day, 8), ..strict(pieces(8, time(day, 17))) };
+            alliance.try_book(order, &[("cheap", time(day, 8))]).unwrap();
+        }
+        let id = alliance
+            .try_book_on(pieces(4, time(30, 17)), terms(Objective::Cheapest), &[("free", time(1, 8))], 0)
+            .unwrap();
+
+        let options = millpool_solver::Options { iterations: Some(200), ..Default::default() };
+        let found = Problem::of(&alliance.state).unwrap().solve(&options, |_| {}).unwrap();
+        let mut moves = found.iter().flat_map(|found| &found.moves);
+
+        assert_eq!(moves.any(|it| it.booking == id && it.machine.as_str() == "cheap"), returns, "{yuan} CNY");
+    }
+}
