@@ -3,7 +3,7 @@
 BENCHMARKS ?= promises replay alliance live fjsp lateness catch-up own-orders parts \
 	load etcd beside-solver overload failover failures rush list agents ledger soak web
 
-bench: data build ## Every published figure, into target/bench (two hours): make bench DATA=DIR [BENCHMARKS="load etcd"]
+bench: data build ## Every published figure, into target/bench (five hours): make bench DATA=DIR [BENCHMARKS="load etcd"]
 	@benches/run $(TARGET_DIR)/bench $(BENCHMARKS)
 
 # millpool-load exits with 1 for a figure beyond its limit. Only the two release checks fail for that, and not under `make bench`.
@@ -15,12 +15,14 @@ POOL := --machines 300 --seed 301
 
 # ---- Promises and plans ----
 
-PROMISES = $(LOAD_TOOL) promises 1 --seed 301 --seeds 5 --effort 100 --prove-every 0 --demand 40 --conditions empirical \
-	--public-data "$(DATA)" --breakdown-days 21 --paid-overtime on --own-work alone,orders
+MONTHS ?= 10
+PROMISES = $(LOAD_TOOL) promises 3 --warm-up 1 --seed 301 --seeds $(MONTHS) --effort 100 --prove-every 0 --demand 40 \
+	--conditions empirical --public-data "$(DATA)" --breakdown-days 21 --paid-overtime on --own-work alone,orders
 
-bench-promises: data build ## Simulated weeks with own orders, material and a real shop's overruns; needs DATA=DIR
-	@$(PROMISES) --policies millpool,first-come $(LOAD_END)
-	@$(PROMISES) --policies millpool --reports start-finish $(LOAD_END)
+# With this flat reserve, first come promises about as late as Millpool.
+bench-promises: data build ## Simulated months with own orders, material and a real shop's overruns; needs DATA=DIR [MONTHS=10]
+	@$(PROMISES) --due-dates mixed --policies millpool,matched --reserve 720 $(LOAD_END)
+	@$(PROMISES) --due-dates rush --policies millpool $(LOAD_END)
 
 bench-replay: build ## Eight simulated weeks over a range of demand; writes docs/images/replay.svg
 	@$(LOAD_TOOL) replay 8 --seed 301 --chart docs/images/replay.svg $(LOAD_END)

@@ -201,6 +201,9 @@ pub(crate) struct Promises {
         requires = "conditions"
     )]
     pub(crate) own_work: Vec<OwnWork>,
+    /// When buyers want their parts
+    #[arg(long, value_name = "NAME", default_value = "rush", requires = "conditions")]
+    pub(crate) due_dates: DueDates,
     /// What plants report about running work and breakdowns
     #[arg(long, value_name = "NAME", default_value = "guesses", requires = "conditions")]
     pub(crate) reports: Reports,
@@ -267,6 +270,16 @@ pub(crate) enum Condition {
     StudentT,
     /// The same with the errors of a real shop's cutting times; needs --public-data
     Empirical,
+}
+
+/// When the replay's buyers want their parts.
+#[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum DueDates {
+    /// All in about 40 hours
+    Rush,
+    /// A fifth in about 40 hours, half in 5 to 9 days, and the rest in 10 to 16
+    Mixed,
 }
 
 /// What the replay's plants report.

@@ -41,6 +41,7 @@ const PROMISES: &[&str] = &[
     "reserve",
     "public_data",
     "own_work",
+    "due_dates",
     "reports",
     "time_error",
     "overtime",

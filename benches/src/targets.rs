@@ -266,7 +266,8 @@ pub(crate) const LISTS: Target = Target {
     unit: "s",
 };
 pub(crate) const PROMISES_KEPT: Target =
-    Target { label: "promises kept", json_name: "promises kept", limit: Least(96.0), unit: "%" };
+    Target { label: "promises kept", json_name: "promises kept", limit: Least(98.0), unit: "%" };
+pub(crate) const RUSH_PROMISES_KEPT: Target = Target { limit: Least(95.0), ..PROMISES_KEPT };
 pub(crate) const CONFIDENCE_ERROR: Target = Target {
     label: "difference between promises kept and the stated confidence",
     json_name: "difference between promises kept and the stated confidence",
@@ -288,9 +289,10 @@ pub(crate) const LONG_ROUTES_KEPT: Target = Target {
 pub(crate) const OWN_ORDERS_LOST: Target = Target {
     label: "own orders on time, below the plant without a pool",
     json_name: "own orders on time, below the plant without a pool",
-    limit: Most(1.0),
+    limit: Most(1.5),
     unit: "points",
 };
+pub(crate) const RUSH_OWN_ORDERS_LOST: Target = Target { limit: Most(2.0), ..OWN_ORDERS_LOST };
 pub(crate) const MONEY_SAVED: Target = Target {
     label: "money paid, below first come",
     json_name: "money paid, below first come",
@@ -300,8 +302,15 @@ pub(crate) const MONEY_SAVED: Target = Target {
 pub(crate) const CHANGED_PLANT: Target = Target {
     label: "operations that changed plant",
     json_name: "operations that changed plant",
-    limit: Most(10.0),
+    limit: Most(8.0),
     unit: "%",
+};
+pub(crate) const RUSH_CHANGED_PLANT: Target = Target { limit: Most(12.0), ..CHANGED_PLANT };
+pub(crate) const MOVES: Target = Target {
+    label: "moves of each operation",
+    json_name: "moves of each operation",
+    limit: Most(3.0),
+    unit: "moves",
 };
 pub(crate) const OVERTIME_QUOTE: Target = Target {
     label: "median quote of eight operations with overtime on offer",

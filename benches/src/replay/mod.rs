@@ -8,13 +8,16 @@
 //! - [`promises`]: the replay with wrong times, which [`reality`] draws from [`time_errors`]. [`machine_shop`] reads real ones.
 //! - [`running`]: the reports on an operation with a wrong time. [`work`]: its real end. [`numeric`]: quantiles and roots.
 //! - [`guesses`]: the ends that plants name. [`shipping`]: material and workpieces on the road.
+//! - [`due_dates`]: when buyers want their parts. [`moves`]: how often the plan changes.
 //! - [`own_jobs`]: the plants' own work at short notice. [`own_planning`] enters it, and [`own_floor`] makes it.
 
 mod bound;
 mod chart;
+mod due_dates;
 mod floor;
 mod guesses;
 mod machine_shop;
+mod moves;
 mod numeric;
 mod own_floor;
 mod own_jobs;

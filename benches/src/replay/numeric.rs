@@ -19,3 +19,23 @@ pub(super) fn invert(function: impl Fn(f64) -> f64, target: f64, mut range: Rang
     }
     range.start
 }
+
+/// The standard error of the mean of independent samples; None for fewer than two.
+pub(super) fn standard_error(samples: &[f64]) -> Option<f64> {
+    let count = samples.len() as f64;
+    let mean = samples.iter().sum::<f64>() / count;
+    let squares: f64 = samples.iter().map(|sample| (sample - mean).powi(2)).sum();
+
+    (samples.len() > 1).then(|| (squares / (count - 1.0) / count).sqrt())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::standard_error;
+
+    #[test]
+    fn the_standard_error_needs_two_samples() {
+        assert_eq!(standard_error(&[96.0, 98.0]), Some(1.0));
+        assert_eq!(standard_error(&[96.0]), None);
+    }
+}

@@ -21,6 +21,8 @@ pub(super) struct OwnFloor<'a> {
     runs: BTreeMap<MachineId, Run>,
     /// When each job was finished, by its index.
     pub(super) finished: BTreeMap<usize, i64>,
+    /// From the start to the end of each finished step, by its job's index and its own.
+    pub(super) made: BTreeMap<(usize, usize), Window>,
     /// The times at which own jobs held their machines.
     pub(super) worked: Vec<(MachineId, Window)>,
 }
@@ -32,6 +34,7 @@ struct Run {
     step: usize,
     /// The index of its machine in the plant's plan.
     machine_index: usize,
+    started_at: i64,
     work: Work,
     /// When it started or resumed, and the work that remained then; None while it pauses for pool work.
     since: Option<(i64, i64)>,
@@ -44,7 +47,13 @@ fn runs_pool_work(station: &Station, now: i64) -> bool {
 
 impl<'a> OwnFloor<'a> {
     pub(super) fn new(scenario: &'a Scenario) -> Self {
-        OwnFloor { scenario, runs: BTreeMap::new(), finished: BTreeMap::new(), worked: Vec::new() }
+        OwnFloor {
+            scenario,
+            runs: BTreeMap::new(),
+            finished: BTreeMap::new(),
+            made: BTreeMap::new(),
+            worked: Vec::new(),
+        }
     }
 
     /// The next report's time and machine.
@@ -135,7 +144,8 @@ impl<'a> OwnFloor<'a> {
 
         let machine_index = own.book.machine_index(machine)? as usize;
         let work = Work::start(at, left_s, &own.plan.working[machine_index].windows, FreeOverrun::default());
-        let run = Run { job, id, step, machine_index, work, since: Some((at, left_s)), warning };
+        let run =
+            Run { job, id, step, machine_index, started_at: at, work, since: Some((at, left_s)), warning };
         self.runs.insert(machine.clone(), run);
         Some((job, Happening::Started { booking: id, operation: step as u32 }))
     }
@@ -154,6 +164,7 @@ impl<'a> OwnFloor<'a> {
         if run.step + 1 == self.scenario.own_jobs[job].steps.len() {
             self.finished.insert(job, at);
         }
+        self.made.insert((job, run.step), Window::new(run.started_at, at));
         self.worked.push((machine.clone(), Window::new(run.since?.0, at)));
         let finished = Happening::Finished {
             booking,

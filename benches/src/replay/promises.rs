@@ -2,6 +2,7 @@
 
 mod calibration;
 mod case;
+mod causes;
 mod checks;
 mod row;
 mod totals;
@@ -51,6 +52,7 @@ pub(crate) fn run(args: &Args, weeks: i64) -> anyhow::Result<Vec<Row>> {
                     paid_overtime,
                     breakdown_days,
                     own_work,
+                    due_dates: options.due_dates,
                     reports: options.reports,
                 };
                 let seeds = (0..options.seeds as u64).map(|n| args.seed.wrapping_add(n));
@@ -70,6 +72,9 @@ pub(crate) fn run(args: &Args, weeks: i64) -> anyhow::Result<Vec<Row>> {
         }
     }
     args.destination.print(row::NOTES);
+    for (index, row) in rows.iter().enumerate() {
+        args.destination.print(format!("Row {}: {}", index + 1, row.totals.causes()));
+    }
     check_targets(args, &mut rows);
     Ok(rows)
 }

@@ -1,6 +1,7 @@
 //! One policy on one scenario. It fails if the state machine refuses a booking, a repair or an optimisation.
 
 use super::floor::Floor;
+use super::moves::Moves;
 use super::own_floor::OwnFloor;
 use super::own_planning::{self, Repairs};
 use super::scenario::{Scenario, order_standard_s};
@@ -22,7 +23,7 @@ use millpool_solver as solver;
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Simulated time between two optimisation rounds.
 const ROUND_HOURS: usize = 4;
@@ -70,6 +71,9 @@ pub(super) struct Simulation<'a> {
     pub(super) changed_plant: BTreeSet<(BookingId, u32)>,
     /// The time and the proven gap of each round with a bound, percent of the cost.
     pub(super) gaps: Vec<(i64, f64)>,
+    pub(super) moves: Moves,
+    /// The time spent on repairs of own and pool work, with their log entries.
+    pub(super) repair_time: Duration,
     pool: Pool,
     optimiser: Optimiser,
     rounds: usize,
@@ -187,6 +191,8 @@ impl<'a> Simulation<'a> {
             booked: Vec::new(),
             changed_plant: BTreeSet::new(),
             gaps: Vec::new(),
+            moves: Moves::default(),
+            repair_time: Duration::ZERO,
             pool,
             optimiser: Optimiser::default(),
             rounds: 0,
@@ -245,6 +251,7 @@ impl<'a> Simulation<'a> {
                     self.repair()?;
                 }
             }
+            self.moves.observe(&self.state);
         }
         Ok(())
     }
@@ -278,10 +285,14 @@ impl<'a> Simulation<'a> {
             .retain(|id| self.state.bookings().get(id).is_some_and(|lot| lot.revision > before.revision()));
         self.repair_lots(disturbed)?;
 
+        let began = Instant::now();
         if let Some(command) = repair::left_shift(&self.state, &changed_machines(before, &self.state)) {
             let now = self.state.now();
             apply(&mut self.state, now, command).context("following the floor")?;
         }
+        self.repair_time += began.elapsed();
+
+        self.moves.observe(&self.state);
         Ok(())
     }
 
@@ -312,8 +323,10 @@ impl<'a> Simulation<'a> {
                 apply(&mut self.state, at, shipment.command()).context("shipping")?;
             }
             Reaction::OwnRepair(member) => {
+                let began = Instant::now();
                 let moves =
                     self.own_repairs.run(&mut self.state, &member, at).context("repairing own work")?;
+                self.repair_time += began.elapsed();
                 self.note_plants(&moves);
             }
         }
@@ -338,8 +351,11 @@ impl<'a> Simulation<'a> {
 
         let wanted =
             BookingRequest { buyer, order: order.clone(), terms: Terms::default(), quoted: None, hold_s: 0 };
-        let may_move = matches!(self.policy, Policy::Millpool { .. });
-        let Ok(command) = wanted.best_command(&self.state, &self.pool, may_move) else { return Ok(()) };
+        let command = match self.policy {
+            Policy::FirstCome => wanted.best_command(&self.state, &self.pool, false),
+            Policy::Millpool { .. } => wanted.balanced_command(&self.state, &self.pool),
+        };
+        let Ok(command) = command else { return Ok(()) };
         if let Command::Arrange { layout, .. } = command.without_overtime() {
             self.note_plants(&layout.moves);
         }
@@ -371,6 +387,8 @@ impl<'a> Simulation<'a> {
     }
 
     fn repair_lots(&mut self, lots: Vec<BookingId>) -> anyhow::Result<()> {
+        let began = Instant::now();
+
         for id in lots {
             self.pool.catch_up(&self.state);
             let booking = self.state.bookings().get(&id);
@@ -382,6 +400,8 @@ impl<'a> Simulation<'a> {
                 apply(&mut self.state, now, command).with_context(|| format!("repairing {id}"))?;
             }
         }
+
+        self.repair_time += began.elapsed();
         Ok(())
     }
 

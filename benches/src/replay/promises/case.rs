@@ -1,11 +1,11 @@
 //! What a row simulates: a setting, which gives the scenario, and a policy.
 
-use crate::args::{Args, Condition, Contender, OwnWork, PaidOvertime, Reports};
+use crate::args::{Args, Condition, Contender, DueDates, OwnWork, PaidOvertime, Reports};
 use crate::direct::apply;
-use crate::replay::reality;
 use crate::replay::scenario::Scenario;
 use crate::replay::simulation::{Policy, Simulation};
 use crate::replay::time_errors::TimeErrors;
+use crate::replay::{due_dates, reality};
 use millpool_alliance::fulfilment::{PolicyChange, PolicyExtension, Rules};
 use millpool_alliance::{Command, Refusal};
 use millpool_demo::alliance::DAY_S;
@@ -22,6 +22,7 @@ pub(super) struct Setting {
     /// 0 for no breakdowns.
     pub(super) breakdown_days: u32,
     pub(super) own_work: OwnWork,
+    pub(super) due_dates: DueDates,
     pub(super) reports: Reports,
 }
 
@@ -47,6 +48,9 @@ impl Setting {
         scenario.redraw_breakdowns(self.breakdown_days);
         scenario.free_overrun_s = 3600 * i64::from(self.overtime_hours);
         scenario.reports = self.reports;
+        if self.due_dates == DueDates::Mixed {
+            due_dates::mix(&mut scenario.orders, seed);
+        }
         scenario.fates = reality::draw(&mut scenario.orders, self.condition, errors, seed);
         if self.own_work != OwnWork::Fixed {
             scenario.announce_own_work(self.own_work, errors)?;

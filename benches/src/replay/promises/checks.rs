@@ -2,7 +2,7 @@
 
 use super::case::Setting;
 use super::row::Row;
-use crate::args::{Args, Condition, Contender, OwnWork, PaidOvertime, Reports};
+use crate::args::{Args, Condition, Contender, DueDates, OwnWork, PaidOvertime, Reports};
 use crate::targets::{self, Outcome};
 
 /// The outcomes of one of `rows`.
@@ -20,14 +20,26 @@ pub(super) fn outcomes(args: &Args, row: &Row, rows: &[Row]) -> Vec<Outcome> {
         return Vec::new();
     }
 
-    let error = totals.kept().zip(totals.stated()).map(|(kept, stated)| (kept - stated).abs());
-    let mut figures = vec![(targets::CONFIDENCE_ERROR, error)];
+    let is_rush = setting.due_dates == DueDates::Rush;
+    let [kept, changed_plant, own_orders_lost] = if is_rush {
+        [targets::RUSH_PROMISES_KEPT, targets::RUSH_CHANGED_PLANT, targets::RUSH_OWN_ORDERS_LOST]
+    } else {
+        [targets::PROMISES_KEPT, targets::CHANGED_PLANT, targets::OWN_ORDERS_LOST]
+    };
+
+    // A promise with days to spare is kept more often than the service level that it states.
+    let mut figures = Vec::new();
+    if is_rush {
+        let error = totals.kept().zip(totals.stated()).map(|(kept, stated)| (kept - stated).abs());
+        figures.push((targets::CONFIDENCE_ERROR, error));
+    }
     match setting.reports {
         Reports::StartFinish => figures.push((targets::KEPT_WITHOUT_GUESSES, totals.kept())),
         Reports::Guesses => figures.extend([
-            (targets::PROMISES_KEPT, totals.kept()),
+            (kept, totals.kept()),
             (targets::LONG_ROUTES_KEPT, totals.long_kept()),
-            (targets::CHANGED_PLANT, totals.changed_plant()),
+            (changed_plant, totals.changed_plant()),
+            (targets::MOVES, totals.moves_each()),
         ]),
     }
 
@@ -35,9 +47,9 @@ pub(super) fn outcomes(args: &Args, row: &Row, rows: &[Row]) -> Vec<Outcome> {
         |setting, policy| rows.iter().find(|it| (it.case.setting, it.case.policy) == (setting, policy));
     if let Some(alone) = find(Setting { own_work: OwnWork::Alone, ..setting }, Contender::Millpool) {
         let lost = alone.totals.own_on_time().zip(totals.own_on_time()).map(|(alone, pooled)| alone - pooled);
-        figures.push((targets::OWN_ORDERS_LOST, lost));
+        figures.push((own_orders_lost, lost));
     }
-    if let Some(first_come) = find(setting, Contender::FirstCome) {
+    if let Some(first_come) = find(setting, Contender::Matched).or(find(setting, Contender::FirstCome)) {
         let saved = totals.paid().zip(first_come.totals.paid()).map(|(new, old)| 100.0 * (1.0 - new / old));
         figures.push((targets::MONEY_SAVED, saved));
     }

@@ -11,7 +11,9 @@ Tight promises are those after the due date, which have only their reserve. Lead
 Long routes have three or more steps. Paid is processing at stated times, changeovers, transport and all premiums, per stated
 hour of completed orders. Penalty is what planning counts for the time after due dates; nobody pays it.
 Overrun is free. Bought and rescue are paid overtime and its premiums, summed over the seeds.
-Correction is the mean of the seeds' final correction_permille. Matched is first come, first served with the reserve shown.";
+Correction is the mean of the seeds' final correction_permille. Matched is first come, first served with the reserve shown.
+Finish is the time from a booking to its last finish. Moves are those of 30 minutes or more, or to another machine, per operation.
+Repair is the time spent on repairs. SE is the standard error over the seeds; that of the cost includes the penalty.";
 
 /// The headings before the measures, padded to their longest values.
 const HEADINGS: [&str; 9] = [

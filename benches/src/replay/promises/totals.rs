@@ -1,6 +1,8 @@
 //! The measures of one case, pooled over its seeds.
 
 use super::calibration::Dates;
+use super::causes::{self, Cause};
+use crate::replay::numeric::standard_error;
 use crate::replay::scenario::{Scenario, order_standard_s};
 use crate::replay::simulation::Simulation;
 use crate::replay::{cny_per_hour, percent};
@@ -10,6 +12,7 @@ use millpool_demo::alliance::DAY_S;
 use millpool_scheduler_planner::optimise::Proofs;
 use millpool_solver::ProofStatus;
 use serde::Serialize;
+use std::collections::BTreeMap;
 
 /// A long route has at least this many steps.
 const LONG_STEPS: usize = 3;
@@ -34,7 +37,17 @@ pub(super) struct Totals {
     lots_completed: i64,
     operations: i64,
     changed_plant: i64,
+    /// Changes of an operation's machine, or of its start by half an hour or more.
+    moves: i64,
+    /// Orders that ended in several lots.
+    split: i64,
     promised_lead_s: i64,
+    /// The completed orders, and their time from the booking to the last finish.
+    completed: i64,
+    completed_lead_s: i64,
+    missed_by_cause: BTreeMap<Cause, i64>,
+    /// The time spent on repairs, warm-up included.
+    repair_s: f64,
     /// Processing and setups by their stated times, changeovers, transport and tardiness of the completed orders, and all premiums.
     cost_fen: i64,
     /// The tardiness in that cost. Nobody pays it.
@@ -51,6 +64,9 @@ pub(super) struct Totals {
     /// The own orders whose material arrives in the measured weeks.
     own_orders: i64,
     own_on_time: i64,
+    /// Percent.
+    own_on_time_by_seed: Vec<f64>,
+    own_late_by_cause: BTreeMap<Cause, i64>,
     /// Overtime that buyers booked.
     bought_overtime: Overtime,
     /// Overtime that repairs added.
@@ -76,6 +92,7 @@ impl Totals {
         self.orders += scenario.orders.iter().filter(|(at, _)| *at >= scenario.measured.start).count() as i64;
         self.correction_permille_by_seed
             .extend(simulation.state.learned_risks().map(|risks| risks.correction_permille as f64));
+        self.repair_s += simulation.repair_time.as_secs_f64();
         self.add_own_work(scenario, simulation);
         self.add_bookings(simulation, scenario.measured)
     }
@@ -89,10 +106,36 @@ impl Totals {
 
     fn add_own_work(&mut self, scenario: &Scenario, simulation: &Simulation<'_>) {
         self.taken_back += simulation.taken_back;
+        let mut orders = 0;
+        let mut on_time = 0;
+
         for (index, job) in scenario.measured_own_orders() {
-            self.own_orders += 1;
-            self.own_on_time +=
-                i64::from(simulation.own_floor.finished.get(&index).is_some_and(|at| *at <= job.due()));
+            orders += 1;
+            if simulation.own_floor.finished.get(&index).is_some_and(|at| *at <= job.due()) {
+                on_time += 1;
+            } else {
+                let cause = causes::of_own_order(scenario, simulation, index);
+                *self.own_late_by_cause.entry(cause).or_default() += 1;
+            }
+        }
+
+        self.own_orders += orders;
+        self.own_on_time += on_time;
+        self.own_on_time_by_seed.extend(share(on_time, orders));
+    }
+
+    /// Adds what became of all lots of a booking.
+    fn add_outcome(&mut self, state: &State, first: &Booking, is_kept: bool) {
+        let lots = state.lots(&first.id);
+        self.split += i64::from(lots.len() > 1);
+
+        if lots.iter().all(|lot| lot.status == Status::Completed) {
+            let end = lots.iter().filter_map(|lot| lot.completes_at()).fold(first.created_at, i64::max);
+            self.completed += 1;
+            self.completed_lead_s += end - first.created_at;
+        }
+        if !is_kept {
+            *self.missed_by_cause.entry(causes::of_promise(&lots)).or_default() += 1;
         }
     }
 
@@ -157,12 +200,14 @@ impl Totals {
                 self.long_kept += i64::from(lot.steps.len() >= LONG_STEPS && is_kept);
                 self.stated_bp += i64::from(*stated_bp);
                 self.promised_lead_s += booked.promise.by - booked.created_at;
+                self.add_outcome(state, lot, is_kept);
                 self.add_overtime(state, lot);
                 state.lots(&lot.id).iter().for_each(|lot| self.add_cost(simulation, lot));
             }
             self.add_dates(booked);
             self.lots += 1;
             self.operations += lot.steps.len() as i64;
+            self.moves += simulation.moves.of(lot.id);
             self.changed_plant +=
                 simulation.changed_plant.range((lot.id, 0)..(lot.id, u32::MAX)).count() as i64;
             self.lots_completed += i64::from(lot.status == Status::Completed);
@@ -202,6 +247,21 @@ impl Totals {
         (self.accepted > 0).then(|| self.promised_lead_s as f64 / 3600.0 / self.accepted as f64)
     }
 
+    /// The mean time from a booking to its last finish.
+    fn finish_hours(&self) -> Option<f64> {
+        (self.completed > 0).then(|| self.completed_lead_s as f64 / 3600.0 / self.completed as f64)
+    }
+
+    /// The mean number of moves of an operation.
+    pub(super) fn moves_each(&self) -> Option<f64> {
+        (self.operations > 0).then(|| self.moves as f64 / self.operations as f64)
+    }
+
+    /// The counts of late own orders and missed promises, by their main causes.
+    pub(super) fn causes(&self) -> String {
+        format!("late own orders {:?}; missed promises {:?}", self.own_late_by_cause, self.missed_by_cause)
+    }
+
     /// The money paid, CNY per standard hour.
     pub(super) fn paid(&self) -> Option<f64> {
         self.per_hour(self.cost_fen - self.penalty_fen)
@@ -222,7 +282,7 @@ impl Totals {
     }
 
     /// The table's columns.
-    pub(super) fn columns(&self) -> [(&'static str, Option<f64>); 20] {
+    pub(super) fn columns(&self) -> [(&'static str, Option<f64>); 27] {
         let corrections = &self.correction_permille_by_seed;
         let correction =
             (!corrections.is_empty()).then(|| corrections.iter().sum::<f64>() / corrections.len() as f64);
@@ -247,6 +307,13 @@ impl Totals {
             ("plants proven %", share(self.plant_days_proven, self.plant_days)),
             ("own on time %", self.own_on_time()),
             ("taken back", Some(self.taken_back as f64)),
+            ("finish h", self.finish_hours()),
+            ("moves", self.moves_each()),
+            ("split %", share(self.split, self.accepted)),
+            ("repair s", Some(self.repair_s)),
+            ("kept SE", standard_error(&self.kept_by_seed).filter(|_| self.accepted > 0)),
+            ("own SE", standard_error(&self.own_on_time_by_seed)),
+            ("cost SE", standard_error(&self.cost_by_seed).filter(|_| self.accepted > 0)),
         ]
     }
 }
