@@ -286,7 +286,7 @@ async fn book(args: &BookAnswerArgs, client: &Client, context: &mut Context<'_>)
     let terms = v1::Terms {
         promised_by_s: by.map_err(|error| format!("--by: {error}"))?.unwrap_or(0),
         price_max_fen: args.at_most.map_or(0, |fen| (fen - one_off_fen).max(1)),
-        ..Default::default()
+        objective: v1::Objective::Cheapest.into(),
     };
     if args.at_most.is_some() && one_off_fen > 0 {
         let rest = display::money(terms.price_max_fen);

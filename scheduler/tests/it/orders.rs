@@ -339,7 +339,7 @@ async fn a_changeover_left_by_a_cancelled_lot_is_in_the_plan() {
     assert_eq!(for_buyer.changeovers, []);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_a_booking_without_an_objective_pays_more_to_avoid_a_queue() {
     let rates =
         |machine: &mut v1::Machine| machine.rate_fen_per_hour += if machine.id == "m2" { 3000 } else { 0 };

@@ -85,7 +85,7 @@ impl State {
         }
 
         for (member, impact) in self.impacts_of(command.without_overtime()) {
-            self.let_running_steps_finish(&member, impact);
+            self.let_running_steps_finish(&member, impact, command);
         }
     }
 

@@ -6,7 +6,10 @@
 
 use super::reconcile::Impact;
 use crate::base::id::MemberId;
+use crate::base::stored_text;
 use crate::base::window::{Window, Windows, floor_tick};
+use crate::command::Command;
+use crate::documents::Extension;
 use crate::orders::booking::DisturbanceKind;
 use crate::orders::disturbance::DisturbanceCause;
 use crate::own::book::Book;
@@ -38,9 +41,9 @@ impl Rest {
 
 impl State {
     /// Delays or displaces the pool work that a member's running steps now reach.
-    pub(super) fn let_running_steps_finish(&mut self, member: &MemberId, impact: Impact) {
+    pub(super) fn let_running_steps_finish(&mut self, member: &MemberId, impact: Impact, command: &Command) {
         for rest in self.rests(member, impact) {
-            self.clear(&rest);
+            self.clear(&rest, command);
         }
     }
 
@@ -113,7 +116,7 @@ impl State {
     }
 
     /// Moves the pool work that is planned during a rest behind it, or else takes its place.
-    fn clear(&mut self, rest: &Rest) {
+    fn clear(&mut self, rest: &Rest, command: &Command) {
         let machine = rest.station.id();
         let line = self.stations().get(machine).into_iter().flat_map(|station| &station.line);
         let is_in_the_way =
@@ -124,12 +127,7 @@ impl State {
         }
 
         let before = self.clone();
-        let cause = Cause {
-            kind: DisturbanceKind::Overrun,
-            machine: machine.clone(),
-            reason: DisturbanceCause::Overrun.message(),
-            before: &before,
-        };
+        let cause = cause_of(rest, command, &before);
 
         // The last one moves first, which keeps their sequence.
         let mut lots = BTreeSet::new();
@@ -143,6 +141,31 @@ impl State {
         self.edit_station(machine, |station| remove_tooling(station, rest.window));
         self.resolve_conflicts([machine.clone()].into(), lots, &cause);
     }
+}
+
+/// What has prolonged a step, which decides who pays for the delay.
+fn cause_of<'a>(rest: &Rest, command: &Command, state: &'a State) -> Cause<'a> {
+    let machine = rest.station.id();
+    let down = state.stations().get(machine).and_then(|station| station.down.as_ref());
+    let cause = |kind, reason| Cause { kind, machine: machine.clone(), reason, before: state };
+
+    match down {
+        Some(down) => {
+            cause(DisturbanceKind::Breakdown, stored_text::restored(&down.reason, down.typed_reason.as_ref()))
+        }
+        None if rest.station.down.is_some() => {
+            cause(DisturbanceKind::Breakdown, DisturbanceCause::MachineBack.message())
+        }
+        None if puts_holidays(command) => {
+            cause(DisturbanceKind::OfferWithdrawn, DisturbanceCause::AllianceHolidays.message())
+        }
+        None => cause(DisturbanceKind::Overrun, DisturbanceCause::Overrun.message()),
+    }
+}
+
+fn puts_holidays(command: &Command) -> bool {
+    let Command::PutDocument(document) = command else { return false };
+    matches!(document.extension(), Some(Extension::PutHolidays(_)))
 }
 
 /// Removes the changeovers that displaced work has left for its followers during a period.

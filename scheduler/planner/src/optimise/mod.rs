@@ -24,7 +24,6 @@ pub use proofs::{Proof, Proofs};
 pub use solver::ProofStatus;
 
 use super::pool::{Freedom, Pool};
-use super::prices::WAIT_FEN_PER_HOUR;
 use super::view::View;
 use millpool_alliance::command::Changes;
 use millpool_alliance::{Booking, BookingId, Move, PlanFigures, State, TICK_S};
@@ -112,7 +111,6 @@ impl Problem {
             let late_anyway = passed_over.map(|place| pool.tick(place.end) - job.due).fold(0, i64::max);
             job.due += late_anyway;
             overdue_fen += late_anyway * job.tardiness_weight;
-            price_waiting(&pool, booking, &mut job);
             add_places(&pool, booking, first, work.len(), &job, &mut incumbent);
             cost_before_fen += state.cost_of(booking, first);
             overdue_fen +=
@@ -286,17 +284,6 @@ pub(crate) fn shop_until(shop: &solver::Shop, horizon: solver::Tick) -> solver::
         machine.calendar = calendar.expect("a prefix of a calendar is a calendar");
     }
     shop
-}
-
-/// Charges a job for ending later than it does now, so that a small saving does not delay it for
-/// days. A job that may end after its due date has a higher price for that already.
-fn price_waiting(pool: &Pool, booking: &Booking, job: &mut solver::Job) {
-    let Some(end) = booking.completes_at().filter(|_| job.deadline.is_some_and(|by| by <= job.due)) else {
-        return;
-    };
-
-    job.due = pool.work_by(&booking.order, end);
-    job.tardiness_weight = WAIT_FEN_PER_HOUR * TICK_S / 3600;
 }
 
 fn add_places(

@@ -54,7 +54,7 @@ impl Pending {
     }
 
     /// The next groups that `state` accepts, that leave all reserves, and that each restore a promise or save at least
-    /// [`super::SAVING_MIN_FEN`] beyond the charge for their plant changes; None when there are no more.
+    /// [`super::SAVING_MIN_FEN`] beyond the charges for their plant changes and delays; None when there are no more.
     /// Conflicting groups follow, rebased for a commit within `ready_in_s` seconds. If reserves stood in the way, a descent
     /// that respects them comes next. Lots that can leave their overtime come last.
     pub fn propose(&mut self, state: &State, ready_in_s: i64) -> Option<Improvement> {

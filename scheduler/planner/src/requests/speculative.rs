@@ -330,12 +330,12 @@ impl SpeculativeState {
                 .map_err(|it| after_hold(it, wanted.hold_s))?,
         };
 
-        // A premium may exceed the buyer's credit, so an option with overtime has a fallback.
+        // A premium may exceed the buyer's credit, so an option with overtime or a balanced one has a fallback.
         let mut booked = Err(needs_full_search());
-        for option in found.options {
-            let is_plain = option.is_plain();
+        for (rank, option) in found.options.into_iter().enumerate() {
+            let has_premium = !option.is_plain() || rank == 0 && found.has_balanced;
             booked = self.accept(write.entry(at, wanted.command(option.layout, option.claims)));
-            if booked.is_ok() || is_plain {
+            if booked.is_ok() || !has_premium {
                 break;
             }
         }

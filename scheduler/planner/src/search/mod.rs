@@ -46,6 +46,8 @@ pub(crate) struct Found {
     pub(crate) is_ordinary: bool,
     /// The search stopped at its limit, so a sooner option may exist.
     pub(crate) is_cut_short: bool,
+    /// The first option is preferred to the cheapest, which follows it, for less waiting and load.
+    pub(crate) has_balanced: bool,
 }
 
 impl Found {
@@ -251,10 +253,10 @@ impl<'a> Search<'a> {
         };
 
         let is_cut_short = self.is_cut_short && self.context.rank(best).is_late();
-        if let Some(balanced) = self.balanced(best) {
-            options.insert(0, balanced);
-        }
+        let balanced = self.balanced(best);
+        let has_balanced = balanced.is_some();
+        options.splice(..0, balanced);
 
-        Ok(Found { options, is_ordinary: self.is_ordinary, is_cut_short })
+        Ok(Found { options, is_ordinary: self.is_ordinary, is_cut_short, has_balanced })
     }
 }

@@ -150,6 +150,7 @@ fn an_own_step_goes_on_first_after_a_breakdown() {
     assert_eq!(minutes(&alliance, "A", 0), (0, 360));
     let (machine, start, _) = alliance.place(&behind, 0).unwrap();
     assert!(machine == "m2" || start >= hour(6), "{machine} at {start}");
+    assert_eq!(causes(&alliance, &behind), [DisturbanceKind::Breakdown]);
 }
 
 #[test]

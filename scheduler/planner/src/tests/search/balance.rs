@@ -1,7 +1,10 @@
 //! A booking without an objective counts waiting and load.
 
 use super::*;
-use crate::optimise::Problem;
+use crate::optimise::{Optimiser, Problem};
+use crate::requests::request::{Intent, Write};
+use crate::requests::speculative::SpeculativeState;
+use millpool_alliance::PlanKind;
 
 /// A mill at 100 CNY an hour that is full for some days, and a free one.
 fn beside_a_queue(days: usize, yuan: i64) -> Alliance {
@@ -49,7 +52,7 @@ fn the_lowest_price_and_a_budget_still_hold() {
 
 #[test]
 fn optimisation_sends_work_back_to_a_queue_only_if_that_pays_for_the_wait() {
-    for (yuan, returns) in [(110, false), (400, true)] {
+    for (yuan, machine) in [(110, "free"), (400, "cheap")] {
         let mut alliance = beside_a_queue(0, yuan);
         for day in 0..4 {
             let order = Order { release: time(day, 8), ..strict(pieces(8, time(day, 17))) };
@@ -60,9 +63,39 @@ fn optimisation_sends_work_back_to_a_queue_only_if_that_pays_for_the_wait() {
             .unwrap();
 
         let options = millpool_solver::Options { iterations: Some(200), ..Default::default() };
-        let found = Problem::of(&alliance.state).unwrap().solve(&options, |_| {}).unwrap();
-        let mut moves = found.iter().flat_map(|found| &found.moves);
+        let mut pending =
+            Optimiser::default().search(&Problem::of(&alliance.state).unwrap(), options).unwrap();
+        while let Some(proposal) = pending.propose(&alliance.state, 0) {
+            alliance.plan(PlanKind::Optimisation, proposal.moves).unwrap();
+            pending.committed(proposal.figures);
+        }
 
-        assert_eq!(moves.any(|it| it.booking == id && it.machine.as_str() == "cheap"), returns, "{yuan} CNY");
+        assert_eq!(machine_of(&alliance, id), machine, "{yuan} CNY");
     }
+}
+
+#[test]
+fn a_buyer_whose_credit_covers_only_the_lowest_price_gets_that() {
+    let mut alliance = beside_a_queue(4, 110);
+    let order = Arc::new(pieces(4, time(30, 17)));
+    let limit_fen = best(&alliance, &order).price_fen();
+    configure(&mut alliance, |policy, _| policy.commercial.credit_limit_fen = limit_fen);
+
+    let wanted = BookingRequest::new(&buyer("new"), order, Terms::default());
+    let write = Write {
+        actor: None,
+        caller: buyer("new"),
+        request: None,
+        intent: Intent::Book(wanted.clone()),
+        unique: None,
+        is_balanced: true,
+        on_time_only: false,
+        placement_retries: 0,
+        refusal_retries: 0,
+        answer: tokio::sync::oneshot::channel().0,
+    };
+    let entry = SpeculativeState::new(1, alliance.state.clone()).book(&wanted, alliance.now, &write).unwrap();
+
+    let id = alliance.ok(entry.caller, entry.command).lots()[0].id;
+    assert_eq!(machine_of(&alliance, id), "cheap");
 }
