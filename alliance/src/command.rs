@@ -390,6 +390,10 @@ impl Command {
         )
     }
 
+    pub(crate) fn puts_holidays(&self) -> bool {
+        matches!(self, Command::PutDocument(Document { extension: Some(Extension::PutHolidays(_)), .. }))
+    }
+
     /// The change to own work that it carries, if any.
     #[doc(hidden)]
     pub fn own_edit(&self) -> Option<&Arc<Edit>> {

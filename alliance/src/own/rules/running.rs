@@ -9,7 +9,6 @@ use crate::base::id::MemberId;
 use crate::base::stored_text;
 use crate::base::window::{Window, Windows, floor_tick};
 use crate::command::Command;
-use crate::documents::Extension;
 use crate::orders::booking::DisturbanceKind;
 use crate::orders::disturbance::DisturbanceCause;
 use crate::own::book::Book;
@@ -156,16 +155,11 @@ fn cause_of<'a>(rest: &Rest, command: &Command, state: &'a State) -> Cause<'a> {
         None if rest.station.down.is_some() => {
             cause(DisturbanceKind::Breakdown, DisturbanceCause::MachineBack.message())
         }
-        None if puts_holidays(command) => {
+        None if command.puts_holidays() => {
             cause(DisturbanceKind::OfferWithdrawn, DisturbanceCause::AllianceHolidays.message())
         }
         None => cause(DisturbanceKind::Overrun, DisturbanceCause::Overrun.message()),
     }
-}
-
-fn puts_holidays(command: &Command) -> bool {
-    let Command::PutDocument(document) = command else { return false };
-    matches!(document.extension(), Some(Extension::PutHolidays(_)))
 }
 
 /// Removes the changeovers that displaced work has left for its followers during a period.
