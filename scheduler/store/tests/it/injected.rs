@@ -24,6 +24,8 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
         "rescue_budget_fen",
         "a_repair_can_spend_the_unused_premium_on_top_of_the_policys_limit",
     ),
+    // No recorded repair interrupts a step.
+    ("own/rules/reconcile.rs", "must_finish", "no_repair_interrupts_a_running_own_step"),
     // A recorded log has no actors, damaged plans or restores, and is too short to fill a quota.
     ("access/rules.rs", "note_issuer", "whoever_invites_an_agent_is_the_issuer_of_its_token"),
     ("replication/upgrade.rs", "Feature::OwnAssumedProgress", "an_upgrade_repairs_a_stored_overlap"),
