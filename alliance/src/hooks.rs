@@ -300,6 +300,10 @@ impl State {
 
     /// Whether the buyer pays no fee for freeing a booking's time now.
     pub(crate) fn ask_waives_fee(&self, id: BookingId) -> bool {
+        if self.is_returned_slot(id) {
+            return true;
+        }
+
         self.waives_fee(id).unwrap_or_else(|| {
             self.awaits_buyer(id) || self.lots(&id).iter().any(|lot| lot.is_in_doubt(self.now))
         })

@@ -192,6 +192,14 @@ features! {
     V20 {
         /// An own step that is set up is finished, and planned pool work waits for it.
         OwnStepsFinish,
+        /// A buyer can cancel until the agreed start, whatever earlier one the plan offers.
+        CancelUntilAgreedStart,
+        /// An own order has no date while a booking that it waits for has no plant.
+        OwnOrdersFollowBookings,
+        /// An hourly slot returns to its booked time when its machine is free again.
+        SlotsReturn,
+        /// A plant that accepts a job by its standing rule orders the material at once.
+        RulesOrderMaterial,
     }
 }
 

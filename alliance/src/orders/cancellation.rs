@@ -10,7 +10,7 @@ use crate::base::refusal::{Reason, Refusal, text};
 use crate::base::window::ceil_tick;
 use crate::capacity::registry::Role;
 use crate::command::{Caller, Reply};
-use crate::orders::booking::{Booking, Place, Progress, Status, Step};
+use crate::orders::booking::{Booking, Progress, Status};
 use crate::schedule::line::Phase;
 use crate::schedule::rescheduling::TOLD_WITHIN_S;
 use crate::state::State;
@@ -77,22 +77,31 @@ impl State {
         Ok(())
     }
 
-    /// Whether the time of an operation has come, and it is not too late to hear that it was begun then. On a machine that was
-    /// down it was not. A plant that is not heard may not have heard by then that it is cancelled, if its time comes within a day.
+    /// Whether a planned operation may be in production without a report.
     pub(crate) fn may_have_begun(&self, booking: &Booking) -> bool {
-        let is_due = |place: &Place| {
-            let down = self.stations().get(&place.machine).and_then(|station| station.down.as_ref());
-            (place.start + 1..place.end + TOLD_WITHIN_S).contains(&self.now)
-                && down.is_none_or(|down| down.since > place.start)
-        };
-        let may_be_made_in_silence = |step: &Step, place: &Place| {
-            self.is_listed_in_silence(booking, step) && place.start < self.now + TOLD_WITHIN_S
-        };
-        let mut planned = booking.steps.iter().filter(|step| step.is_planned());
+        let may_be_running = |k: usize| self.is_due_at_plant(booking, k) || self.may_run_offline(booking, k);
+
         booking.status == Status::Confirmed
-            && planned.any(|step| {
-                step.place.as_ref().is_some_and(|place| is_due(place) || may_be_made_in_silence(step, place))
-            })
+            && (0..booking.steps.len()).filter(|k| booking.steps[*k].is_planned()).any(may_be_running)
+    }
+
+    /// Whether an operation's start has passed while its machine was up, and its report may still come.
+    fn is_due_at_plant(&self, booking: &Booking, k: usize) -> bool {
+        let Some(place) = &booking.steps[k].place else { return false };
+        let agreed = self.agreed_start(booking, k as u32).filter(|start| *start > place.start);
+        let start = agreed.filter(|_| self.has(Feature::CancelUntilAgreedStart)).unwrap_or(place.start);
+        let reported_by = start + (place.end - place.start) + TOLD_WITHIN_S;
+
+        let down = self.stations().get(&place.machine).and_then(|station| station.down.as_ref());
+        (start + 1..reported_by).contains(&self.now) && down.is_none_or(|down| down.since > start)
+    }
+
+    /// Whether an offline plant may start an operation before it learns of a cancellation.
+    fn may_run_offline(&self, booking: &Booking, k: usize) -> bool {
+        let step = &booking.steps[k];
+        let is_soon = step.place.as_ref().is_some_and(|place| place.start < self.now + TOLD_WITHIN_S);
+
+        is_soon && self.is_listed_in_silence(booking, step)
     }
 
     /// Ends a cancelled lot's running operations. Their pieces and time stay on record, to be paid.

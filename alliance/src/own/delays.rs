@@ -103,6 +103,14 @@ impl<'a> OwnPlan<'a> {
     /// Why an order is unplanned; None if it is not.
     pub fn cause(&self, of: OrderView<'_>) -> Option<Message> {
         (of.status == OwnStatus::Unplanned).then_some(())?;
+        if let Some(booking) = of.record.bookings().find(|id| self.state.lacks_plant(*id)) {
+            return Some(msg!(
+                "own-cause-no-plant",
+                "It waits for {booking}, which no plant can take now; wait, or cancel that booking",
+                booking
+            ));
+        }
+
         let step =
             self.whole_route(of).iter().position(|task| task.stage != Stage::Done && task.start == 0)?;
         let mut bookings = of.order.links.iter().filter_map(|link| link.booking);

@@ -86,9 +86,10 @@ impl State {
     /// Bookings numbered above `known` are new.
     fn run_passes(&mut self, entry: &Entry, known: u64) -> Result<(), Refusal> {
         let command = entry.command.without_overtime();
-        // 1. Let pool work wait for running own steps, and reprice jobs on machines whose rates changed. Later passes use the
-        // new places and rates.
+        // 1. Let pool work wait for running own steps, return slots to their time, and reprice jobs on machines whose rates
+        // changed. Later passes use the new places and rates.
         self.finish_running_own_steps(&entry.command);
+        self.return_slots();
         self.reprice_changed_rates(command);
         // 2. Open agreements and travellers, release held reports and follow outcome records. This precedes billing.
         self.open_agreement(command);

@@ -311,6 +311,17 @@ impl Station {
         self.unsettle(at);
     }
 
+    /// Removes the changeovers that displaced work has left for its followers during a period.
+    pub(crate) fn remove_tooling_during(&mut self, period: Window) {
+        let is_in_the_way = |work: &Occupation| {
+            work.purpose == Use::Tooling && work.phase == Phase::Planned && work.window().overlaps(&period)
+        };
+
+        while let Some(at) = self.line.iter().position(is_in_the_way) {
+            self.remove_tooling(at);
+        }
+    }
+
     /// Changes when it is open.
     pub(crate) fn set_open(&mut self, open: Windows) {
         self.open = open;

@@ -15,6 +15,7 @@ own-pin-impossible = Step { $number } of { $reference } cannot start then, becau
 own-report-stage = This report does not fit the step's progress. Reload the list, or correct the progress in the own order
 own-alert-late = Own orders that have become late: { $orders }. The planning board shows why
 own-alert-pins = Pins that can no longer hold: { $pins }. The planning board shows which
+own-cause-no-plant = It waits for { $booking }, which no plant can take now. Wait, or cancel that booking
 own-cause-cancelled = It waits for { $booking }, which was cancelled. Remove or replace the link
 own-cause-link = It waits for { $other }, which is unplanned
 own-cause-not-ready = Its material or parts are not ready within the { $days } days that are planned

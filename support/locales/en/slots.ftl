@@ -18,6 +18,7 @@ event-slot-cut-short = The plant ended the slot at { TIME($end) }; the rest is n
 event-slot-unused = The slot has ended with no start reported, and is charged; dispute the charge if the machine was not available
 event-slot-ended = The slot has ended
 event-slot-lost = The slot at { TIME($start) } cannot be kept: { $why }; choose another, or cancel free
+event-slot-returned = The machine is free again, so the slot is back at { TIME($start) }, until { TIME($end) }
 event-slot-delayed = Earlier work has delayed the slot to { TIME($start) }, until { TIME($end) }; keep it, choose another, or cancel free
 event-slot-interrupted = The machine is not available: { $why }; that time is not charged
 event-slot-started = The machine was handed over

@@ -15,6 +15,7 @@ own-pin-impossible = { $reference } 的工序 { $number } 无法在该时间开�
 own-report-stage = 报工与该工序的当前进度不符，请刷新列表，或在自有订单中更正进度
 own-alert-late = 有 { $orders } 张自有订单将延期，请到排产看板查看原因
 own-alert-pins = 有 { $pins } 道锁定的工序无法按锁定安排开工，请到排产看板查看
+own-cause-no-plant = 所等待的订单 { $booking } 暂无工厂承接，可继续等待或取消该订单
 own-cause-cancelled = 前置订单 { $booking } 已取消，请删除或更换前置订单
 own-cause-link = 前置订单 { $other } 尚未排入
 own-cause-not-ready = 材料或零件在 { $days } 天的排产范围内无法到位

@@ -18,6 +18,7 @@ event-slot-cut-short = 工厂于 { TIME($end) } 提前结束租用，剩余时�
 event-slot-unused = 时段已结束，未登记交机，照常计费；如当时设备无法使用，请对该笔费用提出异议
 event-slot-ended = 租用时段已结束
 event-slot-lost = { TIME($start) } 的时段无法保留：{ $why }。可改选其他时段或免费取消
+event-slot-returned = 设备已恢复可用，时段恢复为 { TIME($start) } 至 { TIME($end) }
 event-slot-delayed = 因前序任务延误，时段顺延为 { TIME($start) } 至 { TIME($end) }。可保留、改选或免费取消
 event-slot-interrupted = 设备暂时无法使用：{ $why }。期间不计费
 event-slot-started = 已交机

@@ -30,6 +30,7 @@ mod reports;
 mod slot_booking;
 mod slot_extension;
 mod slot_occupants;
+mod slot_return;
 mod slots;
 mod timeouts;
 mod todos;

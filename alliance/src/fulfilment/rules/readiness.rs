@@ -59,6 +59,19 @@ impl State {
 }
 
 impl State {
+    /// Orders the material of the lots whose first job a standing rule has just accepted.
+    pub(super) fn order_material_by_rule(&mut self, id: BookingId) {
+        for lot in self.lots(&id) {
+            let job = self.traveller(id).and_then(|t| t.job_of(lot.id, 0));
+            let is_just_accepted =
+                job.is_some_and(|job| job.stage == JobStage::Accepted && job.offer_at == self.now);
+
+            if is_just_accepted && self.has(Feature::RulesOrderMaterial) {
+                self.order_material_now(&lot);
+            }
+        }
+    }
+
     /// Tells the planner and the dispatch lists of a step after which a booking's work may be ready.
     pub(super) fn note_readiness(&mut self, act: &Act) {
         use Action::*;

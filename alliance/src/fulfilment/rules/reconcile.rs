@@ -117,6 +117,7 @@ impl State {
         if !self.travellers().is_empty() {
             for id in self.changed_travellers() {
                 self.edit_traveller(id, State::reconcile);
+                self.order_material_by_rule(id);
                 // One-off costs and proposed prices follow the jobs, which follow the bill.
                 if self.promised_one_offs_fen(id) > 0
                     || self.price_lines(id).is_some_and(|it| !it.proposed.is_empty())

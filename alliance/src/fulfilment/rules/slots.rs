@@ -107,11 +107,11 @@ impl State {
         }
     }
 
-    /// Completes a slot whose time is over. One that was lost, or that never reached its plant, is cancelled free.
+    /// Completes a slot whose time is over. One that was lost and not used, or that never reached its plant, is cancelled free.
     pub(super) fn close_slot(&mut self, operator: &Caller, id: BookingId) -> Result<(), Refusal> {
         let lot = self.booking(&id)?.clone();
         match &lot.steps[0].place {
-            Some(place) if !self.is_unheard_of(&lot, &lot.steps[0]) => {
+            Some(place) if !self.is_unheard_of(&lot, &lot.steps[0]) && !self.is_returned_slot(id) => {
                 self.end_slot(&lot, self.now);
                 self.derive_state(&place.machine)
             }
@@ -190,6 +190,12 @@ impl State {
                 "The machine is not available: {why}; that time is not charged",
                 why
             ),
+            _ if has_returned(was, lot, slot) => msg!(
+                "event-slot-returned",
+                "The machine is free again, so the slot is back at {start}, until {end}",
+                start,
+                end
+            ),
             _ if was.order.slot().is_some_and(|old| old.end < slot.end) => {
                 msg!("event-slot-extended", "The slot was extended until {end}", end)
             }
@@ -199,6 +205,12 @@ impl State {
             _ => return None,
         })
     }
+}
+
+/// Whether a slot that `was` lost or delayed has its booked start again.
+fn has_returned(was: &Booking, lot: &Booking, slot: &HourlySlot) -> bool {
+    let starts_as_booked = |lot: &Booking| lot.steps[0].place.as_ref().map(handover) == Some(slot.start);
+    lot.steps[0].is_planned() && starts_as_booked(lot) && !starts_as_booked(was)
 }
 
 /// The invariant of a slot: it is on its machine, at its time unless a disturbance is on record.

@@ -2,6 +2,7 @@
 //! format 19. The member's edit that follows adds the delivery time.
 
 use super::orders::mark_bought;
+use crate::base::features::Feature;
 use crate::base::id::{BookingId, MemberId};
 use crate::ledger::Account;
 use crate::orders::booking::{Booking, Status};
@@ -31,6 +32,17 @@ fn awaited(book: &Book, plan: &Plan) -> Vec<Purchase> {
 impl State {
     pub(super) fn is_purchase_made(&self, bought: Purchase) -> bool {
         !self.lots(&bought.booking).iter().any(|lot| lot.is_open())
+    }
+
+    /// Whether a booking has work that no plant takes. Work that only waits for its repair does not count.
+    pub(in crate::own) fn lacks_plant(&self, id: BookingId) -> bool {
+        let is_unplaced = self.traveller(id).is_some_and(|t| t.lots.iter().any(|lot| lot.is_unplaced));
+        is_unplaced && self.has(Feature::OwnOrdersFollowBookings)
+    }
+
+    /// Whether a plan has a date for a booking that this entry has found to lack a plant.
+    pub(super) fn has_lost_booking(&self, plan: &Plan) -> bool {
+        self.travellers().changed().any(|(id, ..)| plan.arrival(*id).is_some() && self.lacks_plant(*id))
     }
 
     /// The good pieces of a purchase that has delivered fewer than were booked.

@@ -159,8 +159,7 @@ impl State {
     }
 
     /// The member whose breakdown has put a lot's promise at risk. Its own work gives way to save that promise.
-    #[doc(hidden)]
-    pub fn member_with_breakdown(&self, lot: &Booking) -> Option<&MemberId> {
+    fn member_with_breakdown(&self, lot: &Booking) -> Option<&MemberId> {
         let last = lot.disturbances.last().filter(|_| lot.at_risk())?;
         let breakdown =
             lot.disturbances.iter().rfind(|it| (it.at, it.kind) == (last.at, DisturbanceKind::Breakdown))?;
@@ -214,7 +213,9 @@ impl State {
             let terms = |lot: Option<&Arc<Booking>>| lot.map(|lot| (lot.order.release, lot.status));
             let is_amended =
                 |id: &BookingId| terms(self.bookings().was(id)) != terms(self.bookings().get(id));
-            if awaited.any(|id| self.arrival_of(id, plan) != plan.arrival(id) || is_amended(&id)) {
+            if awaited.any(|id| self.arrival_of(id, plan) != plan.arrival(id) || is_amended(&id))
+                || self.has_lost_booking(plan)
+            {
                 raise(&mut impacts, &plan.member, Impact::Everything);
             }
         }
@@ -313,6 +314,7 @@ impl State {
         let is_prompt = self.tracks_floor() && book.sites.iter().any(|site| site.reports_progress);
         let from = self.now + if is_prompt { 0 } else { self.policy.lead_s };
         self.retime(&book, &mut plan, Trigger::Events, from);
+        self.forget_lateness(&book, &mut plan, &before);
 
         // A repair of the queues may yet save late orders. So the next tick tells the member of them, and chooses overtime.
         let was_delayed = self.tracks_floor() && self.has_untold_lateness(&book, &before);
@@ -377,6 +379,16 @@ impl State {
         Some(rows)
     }
 
+    /// An unplanned order that is on time again is no longer known to be late, so its next delay is told.
+    fn forget_lateness(&self, book: &Book, plan: &mut Plan, before: &[Outlook]) {
+        for ((outlook, old), record) in plan.outlooks.iter_mut().zip(before).zip(&book.orders) {
+            let is_back = old.completes_at.is_none() && !outlook.ends_after(record.order.due);
+            if is_back && outlook.is_known_late && self.has(Feature::OwnOrdersFollowBookings) {
+                outlook.is_known_late = false;
+            }
+        }
+    }
+
     pub(super) fn has_untold_lateness(&self, book: &Book, outlooks: &[Outlook]) -> bool {
         let mut orders = outlooks.iter().zip(&book.orders);
         orders.any(|(outlook, record)| {
@@ -394,11 +406,11 @@ impl State {
             let is_made = || self.is_purchase_made(bought);
 
             match plan.arrival(bought.booking).map(|at| at + i64::from(bought.delivery_s)) {
-                None => row.cancel_purchase(),
+                None if !self.lacks_plant(bought.booking) => row.cancel_purchase(),
                 Some(at) if bought.step_count > 0 && at <= self.now && is_made() => {
                     row.receive_purchase(at, self.short_purchase(bought))
                 }
-                Some(_) => {}
+                _ => {}
             }
         }
         rows.purge(self.now);
@@ -461,6 +473,7 @@ impl State {
         match whole.status() {
             Status::Cancelled | Status::Expired => None,
             Status::Completed => whole.completes_at().or(plan.arrival(id)),
+            _ if self.lacks_plant(id) => None,
             Status::Held | Status::Confirmed => Some(whole.promise().by).max(whole.completes_at()),
         }
     }

@@ -15,7 +15,7 @@ use crate::own::book::Book;
 use crate::own::hours::Hours;
 use crate::own::plan::{Plan, Stage, Task};
 use crate::own::timing::Trigger;
-use crate::schedule::line::{Occupation, Phase, Station, Use};
+use crate::schedule::line::{Occupation, Phase, Station};
 use crate::schedule::rescheduling::Cause;
 use crate::state::State;
 use std::collections::BTreeSet;
@@ -137,7 +137,7 @@ impl State {
             lots.insert(id);
         }
 
-        self.edit_station(machine, |station| remove_tooling(station, rest.window));
+        self.edit_station(machine, |station| station.remove_tooling_during(rest.window));
         self.resolve_conflicts([machine.clone()].into(), lots, &cause);
     }
 }
@@ -159,16 +159,5 @@ fn cause_of<'a>(rest: &Rest, command: &Command, state: &'a State) -> Cause<'a> {
             cause(DisturbanceKind::OfferWithdrawn, DisturbanceCause::AllianceHolidays.message())
         }
         None => cause(DisturbanceKind::Overrun, DisturbanceCause::Overrun.message()),
-    }
-}
-
-/// Removes the changeovers that displaced work has left for its followers during a period.
-fn remove_tooling(station: &mut Station, period: Window) {
-    let is_in_the_way = |work: &Occupation| {
-        work.purpose == Use::Tooling && work.phase == Phase::Planned && work.window().overlaps(&period)
-    };
-
-    while let Some(at) = station.line.iter().position(is_in_the_way) {
-        station.remove_tooling(at);
     }
 }

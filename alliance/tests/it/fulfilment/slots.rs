@@ -246,6 +246,60 @@ fn an_overrun_delays_it_by_an_hour_at_most_and_then_the_buyer_chooses() {
     });
 }
 
+/// A slot behind a running job, which a breakdown until `expected_until` has delayed or taken.
+fn behind_a_breakdown(shop: &mut Shop, expected_until: i64) {
+    let earlier = job(shop, START - 4 * HOUR);
+    hire(shop, slot(START)).unwrap();
+    by_hand(shop, START - 4 * HOUR, started(&earlier, 0)).unwrap();
+    by_hand(shop, START - 4 * HOUR + HALF, down(expected_until)).unwrap();
+    assert_ne!(held(shop), Some((START, END)));
+}
+
+#[test]
+fn it_returns_to_its_time_when_the_machine_is_back() {
+    for expected_until in [START - HALF, START + 4 * HOUR] {
+        both(|shop| {
+            behind_a_breakdown(shop, expected_until);
+
+            by_hand(shop, START - 3 * HOUR, Happening::Up).unwrap();
+
+            assert_eq!(held(shop), Some((START, END)));
+            assert!(was_told(shop, "event-slot-returned"));
+            assert!(!shop.alliance.booking(&shop.id).at_risk());
+            assert!(!shop.todo("bo").contains(&TodoKind::DecideUnplaced));
+
+            let before = shop.fen(["bo"])[0];
+            by_hand(shop, START, started(&shop.id, 0)).unwrap();
+            shop.until(END);
+            assert_eq!(shop.fen(["bo"]), [before + PRICE]);
+        });
+    }
+}
+
+#[test]
+fn a_lost_slot_that_returns_is_free_unless_it_is_used() {
+    both(|shop| {
+        behind_a_breakdown(shop, START + 4 * HOUR);
+        by_hand(shop, START - 3 * HOUR, Happening::Up).unwrap();
+        assert_eq!(shop.alliance.state.cancellation_fee_fen(&shop.id), 0);
+
+        let before = shop.fen(["bo"]);
+        shop.until(END);
+        assert_eq!((shop.alliance.booking(&shop.id).status, shop.fen(["bo"])), (Status::Cancelled, before));
+    });
+}
+
+#[test]
+fn it_stays_lost_if_the_machine_is_back_too_late() {
+    both(|shop| {
+        behind_a_breakdown(shop, START + 4 * HOUR);
+
+        by_hand(shop, START - HALF - 10 * MINUTE, Happening::Up).unwrap();
+
+        assert!(held(shop).is_none() && !was_told(shop, "event-slot-returned"));
+    });
+}
+
 #[test]
 fn planned_work_that_grows_gives_way_to_it() {
     both(|shop| {

@@ -26,6 +26,16 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
     ),
     // No recorded repair interrupts a step.
     ("own/rules/reconcile.rs", "must_finish", "no_repair_interrupts_a_running_own_step"),
+    // No recorded log has these situations.
+    ("orders/cancellation.rs", "is_due_at_plant", "an_earlier_start_leaves_the_buyer_the_right_to_cancel"),
+    ("rules/purchases.rs", "lacks_plant", "an_order_has_no_date_while_its_purchase_has_no_plant"),
+    ("rules/reconcile.rs", "forget_lateness", "an_order_has_no_date_while_its_purchase_has_no_plant"),
+    ("rules/slot_return.rs", "return_slot", "it_returns_to_its_time_when_the_machine_is_back"),
+    (
+        "rules/readiness.rs",
+        "order_material_by_rule",
+        "a_standing_rule_frees_the_review_time_and_its_overtime",
+    ),
     // A recorded log has no actors, damaged plans or restores, and is too short to fill a quota.
     ("access/rules.rs", "note_issuer", "whoever_invites_an_agent_is_the_issuer_of_its_token"),
     ("replication/upgrade.rs", "Feature::OwnAssumedProgress", "an_upgrade_repairs_a_stored_overlap"),

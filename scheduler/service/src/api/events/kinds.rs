@@ -11,7 +11,7 @@ const KINDS: &[(EventKind, &[&str])] = &[
     (EventKind::HoldExpired, &["event-hold-expired"]),
     (EventKind::Booked, &["event-booked", "event-slot-booked"]),
     (EventKind::Amended, &["event-amended", "event-drawing-revised", "event-slot-extended"]),
-    (EventKind::Repromised, &["event-repromised"]),
+    (EventKind::Repromised, &["event-repromised", "event-slot-returned"]),
     (EventKind::AtRisk, &["event-late", "event-job-stalled", "event-slot-delayed", "event-slot-lost"]),
     (EventKind::Completed, &["event-completed"]),
     (EventKind::Cancelled, &["event-cancelled"]),
