@@ -6,6 +6,7 @@ mod distribution;
 pub mod forecast;
 mod in_place;
 pub mod line;
+mod overdue;
 pub mod rescheduling;
 pub mod rules;
 pub(crate) mod slots;

@@ -76,12 +76,16 @@ pub(super) async fn print_forecast(booking: &str, context: &mut Context<'_>) -> 
     let found =
         context.client()?.get_forecast(v1::GetForecastRequest { booking_id: booking.to_owned() }).await;
     let Some(found) = found.ok().filter(|found| found.likely_by_s != 0) else { return Ok(()) };
+    let likely = display::time(found.likely_by_s, &context.output.clock);
+    if found.confidence_bp == 0 {
+        return Ok(context.output.line(format!("\nLikely done by {likely}."))?);
+    }
+
+    let now = confidence(found.confidence_bp);
     let stated = match found.stated_confidence_bp {
         0 => String::new(),
         bp => format!(" ({} when it was given)", confidence(bp)),
     };
-    let (likely, now) =
-        (display::time(found.likely_by_s, &context.output.clock), confidence(found.confidence_bp));
     Ok(context
         .output
         .line(format!("\nLikely done by {likely}. Confidence in the promise: {now}{stated}."))?)

@@ -19,10 +19,12 @@ interface Props {
   version: string;
   /** Leaves out the reasons, where the page gives them already. */
   remediesOnly?: boolean;
+  /** What to do if no other requirement would help. */
+  remedy?: ReactNode;
 }
 
 /** Why a booking or an order is late or cannot be placed, and what would help. */
-export default function Explanation({ about, version, remediesOnly }: Props): ReactNode {
+export default function Explanation({ about, version, remediesOnly, remedy }: Props): ReactNode {
   const [t, format, server, names] = [useT(), useFormat(), useServerText(), useCatalogue()];
   const query = useQuery({
     queryKey: ['explain', version],
@@ -44,7 +46,8 @@ export default function Explanation({ about, version, remediesOnly }: Props): Re
             </ul>
           )}
           <h3>{t('What would help', '改进建议')}</h3>
-          {relaxations.length === 0 && (
+          {relaxations.length === 0 && remedy}
+          {relaxations.length === 0 && !remedy && (
             <p className="muted">
               {t(
                 'Relaxing a single requirement would not improve the date or the price. The alliance’s operator may be able to find more capacity.',

@@ -22,6 +22,7 @@ import { Facts } from '../ui/Facts';
 import { Loaded, Loading } from '../ui/Loaded';
 import { Page } from '../ui/Page';
 import { Section } from '../ui/Section';
+import { AskPlant, useOverdueAssignment } from './AskPlant';
 import { BookingOvertime } from './BookingOvertime';
 import { Disturbances } from './Disturbances';
 import Explanation from './Explanation';
@@ -86,7 +87,7 @@ function Summary({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
         items={[
           [promiseName(isArrival, t), (isOpen(booking) || isCompleted) && format.dateTime(promise?.byS ?? 0)],
           [t('Remake promised by', '补做承诺交期'), isOpen(booking) && remake && format.dateTime(remake.promisedByS)],
-          [t('Confidence now', '当前按期把握'), likelyByS > 0 && confidenceText(confidenceBp)],
+          [t('Confidence now', '当前按期把握'), confidenceBp > 0 && confidenceText(confidenceBp)],
           likelyByS > 0
             ? [likely, format.dateTime(likelyByS)]
             : [t('Planned completion', '预计完工'), isOpen(booking) && planned],
@@ -105,9 +106,10 @@ function Summary({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
 }
 
 /** Explain is costly, so an order that is on time asks only on request. */
-function Why({ booking }: { booking: Booking }): ReactNode {
+function Why({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfilment }): ReactNode {
   const [t, { mayAct }] = [useT(), usePermissions()];
   const [isAsked, setAsked] = useState(false);
+  const overdue = useOverdueAssignment(booking);
   const isLate = [booking.completesAtS, booking.promise?.byS ?? 0n].some((time) => time > booking.order!.dueS);
   if (!isOpen(booking) || !mayAct) return null;
   const late = isLate
@@ -121,6 +123,7 @@ function Why({ booking }: { booking: Booking }): ReactNode {
         <Explanation
           about={{ bookingId: booking.id }}
           version={`${booking.id} ${booking.revision} ${booking.atRisk}`}
+          remedy={overdue && <AskPlant plantId={overdue.plantId} fulfilment={fulfilment} />}
         />
       ) : (
         <Button onClick={() => setAsked(true)}>{t('Analyse the schedule', '分析排产')}</Button>
@@ -142,7 +145,7 @@ function Details({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
           {fulfilment && (
             <TodoList title={t('Next steps', '下一步')} todos={nextSteps(fulfilment)} within={booking.id} />
           )}
-          {booking.atRisk && <Why booking={booking} />}
+          {booking.atRisk && <Why booking={booking} fulfilment={fulfilment} />}
           {fulfilment?.isTracked ? (
             <Story fulfilment={fulfilment} />
           ) : (

@@ -13,7 +13,9 @@ use crate::view::View;
 use millpool_alliance::disturbance::DisturbanceCause;
 use millpool_alliance::lots::Whole;
 use millpool_alliance::totals::MEMBERS_MIN;
-use millpool_alliance::{Booking, Objective, Obstacle, Order, PlantId, Refusal, State, Terms, eligibility};
+use millpool_alliance::{
+    Booking, Objective, Obstacle, Order, Place, PlantId, Refusal, State, Terms, eligibility,
+};
 use millpool_messages::{Message, msg};
 use millpool_solver as solver;
 use std::collections::BTreeSet;
@@ -58,6 +60,10 @@ pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explan
         Question::Booking(booking) => state.lots(&booking.id),
         Question::Order(_) => Vec::new(),
     };
+    if let Some(reason) = missing_report(state, &lots) {
+        return Ok(Explanation { reasons: vec![reason.into_sentence()], ..explanation });
+    }
+
     let (order, booking) =
         match question {
             Question::Booking(booking) => {
@@ -105,6 +111,32 @@ pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explan
     let baseline: Vec<_> = options.iter().flatten().map(measures).chain(status).collect();
     relax(state, pool, order, &baseline, &mut explanation.relaxations);
     Ok(explanation)
+}
+
+/// The report that a booking is overdue for. Its plan then explains nothing, and no other place would help.
+/// None if it has lost a place, or one of its machines is down.
+fn missing_report(state: View<'_>, lots: &[Arc<Booking>]) -> Option<Message> {
+    let now = state.now();
+    let is_up = |place: &Place| state.stations().get(&place.machine).is_some_and(|it| it.down.is_none());
+    let mut steps = lots.iter().filter(|lot| lot.is_open()).flat_map(|lot| &lot.steps);
+    if !steps.all(|step| step.is_finished() || step.place.as_ref().is_some_and(is_up)) {
+        return None;
+    }
+
+    if lots.iter().any(|lot| lot.is_unbegun(now)) {
+        return Some(msg!(
+            "explain-start-unreported",
+            "an operation's planned time has passed, and no plant has reported its start"
+        ));
+    }
+
+    let should_be_done = |lot: &&Arc<Booking>| lot.completes_at().is_some_and(|end| end <= now);
+    let lot = lots.iter().filter(should_be_done).find(|lot| lot.is_overdue(now))?;
+    Some(msg!(
+        "explain-finish-unreported",
+        "its promised time passed {over} ago, and no plant has reported it finished",
+        over = duration(now - lot.promise.by)
+    ))
 }
 
 /// An option's completion, Unix seconds, and price, fen.
@@ -156,20 +188,6 @@ fn status(state: View<'_>, booking: &Booking, reasons: &mut Vec<Message>) -> Opt
         ),
         _ => msg!("explain-after-promise", "it completes {late} after its promise", late = duration(late)),
     });
-    if booking.is_unbegun(state.now()) {
-        reasons.push(msg!(
-            "explain-start-unreported",
-            "an operation's planned time has passed, and no plant has reported its start"
-        ));
-    }
-    let over = state.now() - booking.promise.by;
-    if booking.is_open() && over > 0 {
-        reasons.push(msg!(
-            "explain-finish-unreported",
-            "its promised time passed {over} ago, and no plant has reported it finished",
-            over = duration(over)
-        ));
-    }
     let waits: Vec<(usize, i64)> = waits(state, booking);
     if let Some((k, wait)) = waits.iter().max_by_key(|(_, wait)| *wait).filter(|(_, wait)| *wait > 0) {
         reasons.push(msg!(

@@ -9,10 +9,11 @@ use millpool_alliance::lots::Whole;
 use millpool_alliance::refusal::within;
 use millpool_alliance::registry::Role;
 use millpool_alliance::totals::Grain;
-use millpool_alliance::{Caller, MemberId, PrincipalId, Refusal};
+use millpool_alliance::{Booking, Caller, MemberId, PrincipalId, Refusal, State};
 use millpool_proto::v1;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use tonic::Status;
 
 const DAYS_DEFAULT: i64 = 30;
@@ -33,6 +34,32 @@ fn company<'a>(
     }
 }
 
+/// When a booking is likely to be complete, and how sure its promise is.
+#[derive(Default)]
+struct Outlook {
+    likely_by_s: i64,
+    confidence_bp: u32,
+}
+
+/// None unless the booking has planned work. Overdue work has only its earliest possible date.
+fn outlook(state: &State, lots: &[Arc<Booking>]) -> Option<Outlook> {
+    let whole = Whole::of(lots).filter(|whole| !whole.first.order.is_slot())?;
+    let open: Vec<_> = lots.iter().filter(|lot| lot.is_open()).collect();
+    let forecast = state.forecast(lots).filter(|_| !open.is_empty())?;
+
+    if forecast.planned_at < state.now() || open.iter().any(|lot| lot.is_unbegun(state.now())) {
+        let ready_at = open.iter().filter_map(|lot| state.earliest_completion(lot)).max()?;
+        let likely_by_s = state.handed_over_at(&whole.first.order, Some(whole.first.id), ready_at);
+        return Some(Outlook { likely_by_s, confidence_bp: 0 });
+    }
+
+    state.service_level_bp()?;
+    Some(Outlook {
+        likely_by_s: forecast.likely_at,
+        confidence_bp: forecast.confidence_bp(whole.promise().by),
+    })
+}
+
 pub(super) async fn forecast(
     core: Core,
     caller: Caller,
@@ -42,13 +69,8 @@ pub(super) async fn forecast(
     let state = &view.state.0.as_of(core.clock.now_s());
     let id = visible(state, &caller, &read_id(&request.booking_id)?)?.id;
     let lots = state.lots(&id);
-    // Work that is past its time without a report has no forecast.
-    let is_on_plan = lots.iter().any(|lot| lot.is_open() && !lot.order.is_slot())
-        && !lots.iter().any(|lot| lot.is_unbegun(state.now()));
-    let forecast = state.service_level_bp().filter(|_| is_on_plan).and_then(|_| state.forecast(&lots));
-    let current = forecast.filter(|forecast| forecast.likely_at >= state.now()).zip(Whole::of(&lots));
-    let (likely_by_s, confidence_bp) = current
-        .map_or((0, 0), |(forecast, whole)| (forecast.likely_at, forecast.confidence_bp(whole.promise().by)));
+
+    let Outlook { likely_by_s, confidence_bp } = outlook(state, &lots).unwrap_or_default();
     Ok(v1::GetForecastResponse {
         header: Some(core.header(view.revision)),
         likely_by_s,
