@@ -78,6 +78,7 @@ pub(super) struct Simulation<'a> {
     optimiser: Optimiser,
     rounds: usize,
     own_repairs: Repairs,
+    lapsed: repair::LapsedOffers,
     ticked_at: i64,
 }
 
@@ -199,6 +200,7 @@ impl<'a> Simulation<'a> {
             own_floor: OwnFloor::new(scenario),
             taken_back: 0,
             own_repairs: Repairs::default(),
+            lapsed: repair::LapsedOffers::default(),
             ticked_at: 0,
         }
     }
@@ -286,7 +288,8 @@ impl<'a> Simulation<'a> {
         self.repair_lots(disturbed)?;
 
         let began = Instant::now();
-        if let Some(command) = repair::left_shift(&self.state, &changed_machines(before, &self.state)) {
+        let changed = changed_machines(before, &self.state);
+        if let Some(command) = repair::left_shift(&self.state, &changed, &mut self.lapsed) {
             let now = self.state.now();
             apply(&mut self.state, now, command).context("following the floor")?;
         }

@@ -14,6 +14,7 @@
 //! | `prices` | What planning counts for waiting, load and lateness |
 //! | [`repair`] | Rescheduling after delays and breakdowns |
 //! | [`optimise`], `own` | Better plans for open pool work, and for members' own orders |
+//! | `cost` | What a change to the plan costs |
 //! | [`notes`], [`explain`] | Messages for the buyer |
 //! | `released` | Public items kept for compatibility |
 //!
@@ -30,9 +31,9 @@ pub mod own;
 pub mod pool;
 pub mod repair;
 
+mod cost;
 mod failure;
 mod orders;
-mod prices;
 mod released;
 mod requests;
 mod search;

@@ -102,7 +102,6 @@ impl<'a> View<'a> {
         fn own_plan(member: &MemberId) -> Option<OwnPlan<'a>>;
         fn own_line(station: &Station) -> Option<&'a Arc<[Held]>>;
         fn own_cut() -> i64;
-        fn member_with_breakdown(lot: &Booking) -> Option<&'a MemberId>;
         fn own_edit(member: &MemberId, change: OwnChange) -> Result<Edit, Refusal>;
         fn check_pins(edit: &Edit) -> Result<(), Refusal>;
 
@@ -126,6 +125,7 @@ impl<'a> View<'a> {
         fn billed_machine(lot: BookingId, operation: u32) -> Option<&'a MachineId>;
         fn on_the_road_until(lot: BookingId, operation: u32) -> Option<i64>;
         fn agreed_start(lot: &Booking, operation: u32) -> Option<i64>;
+        fn is_ready(lot: &Booking, operation: u32) -> bool;
         fn review_ends(order: &Order, machine: &Machine) -> Option<i64>;
         // An order's typed times, if they are far below what its blank suggests.
         fn short_times(buyer: &PrincipalId, order: &Order) -> Option<ShortTimes>;

@@ -88,7 +88,9 @@ impl Problem {
 
     fn build(state: View<'_>) -> Problem {
         let mut pool = Pool::new(state, state.now());
-        pool.hold_own_work(crate::pool::cut_of_round(state));
+        // Own work stays where it is planned, so no saving uses its slack.
+        pool.hold_own_work(i64::MAX);
+
         let (mut cost_before_fen, mut overdue_fen) = (0, 0);
         let (mut jobs, mut late) = (Vec::new(), Vec::new());
         let mut work = Vec::new();

@@ -23,7 +23,6 @@ mod supplies;
 pub(crate) use draft::Draft;
 pub use jobs::{Freedom, Kept, booked_ahead_s, takes_work_from};
 pub(crate) use jobs::{available_from, new_work_from};
-pub(crate) use own::cut_of_round;
 
 use crate::view::View;
 use millpool_alliance::digest::Fold;
@@ -67,8 +66,6 @@ pub struct Pool {
     calls: Vec<Vec<Window>>,
     /// Own steps from this time on count at their latest places.
     cut: i64,
-    /// Machines on which only the own steps that have started by a time count.
-    yielding: BTreeMap<usize, i64>,
     /// Candidate machines by class and family.
     capable: Arc<Capable>,
     /// By material: the machines that work it, in order.
@@ -127,7 +124,6 @@ impl Pool {
             own: stations.iter().map(|s| state.own_line(s).cloned()).collect(),
             calls: stations.iter().map(|s| overtime::calls(state, s)).collect(),
             cut: state.own_cut(),
-            yielding: BTreeMap::new(),
             stations,
             index: Arc::new(index),
             plants: Arc::new(plants),

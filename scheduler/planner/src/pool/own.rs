@@ -5,20 +5,14 @@
 
 use super::Pool;
 use crate::view::View;
-use millpool_alliance::encoding::checksum;
 use millpool_alliance::line::Station;
-use millpool_alliance::own::{Held, OwnPlan, held_time};
+use millpool_alliance::own::{Held, held_time};
 use millpool_alliance::{Order, Windows};
 use std::sync::Arc;
 
 const HOUR_S: i64 = 3600;
 /// The cuts that are tried for an order, as the time after its first possible start.
 const CUTS_S: [i64; 4] = [0, 6 * HOUR_S, 24 * HOUR_S, 48 * HOUR_S];
-
-/// The cut for optimising `state`. It varies over time, so that successive rounds see different gaps.
-pub(crate) fn cut_of_round(state: View<'_>) -> i64 {
-    state.own_cut() + (checksum(&state.own_cut()) % 12) as i64 * 4 * HOUR_S
-}
 
 impl Pool {
     /// Moves the cut.
@@ -95,16 +89,6 @@ impl Pool {
         (0..self.stations.len()).filter(|m| self.has_own_work(*m) && is_on_route(*m)).collect()
     }
 
-    /// A copy without a member's waiting own work.
-    pub(crate) fn without_own_work_of(&self, own: &OwnPlan<'_>, now: i64) -> Pool {
-        let mut pool = self.clone();
-        for m in own.book.machines.iter().filter_map(|machine| self.index(&machine.id)) {
-            pool.yielding.insert(m, now);
-            pool.replace(m, self.stations[m].clone());
-        }
-        pool
-    }
-
     /// Whether a machine is lent, and has own work.
     fn has_own_work(&self, m: usize) -> bool {
         self.own[m].as_ref().is_some_and(|line| !line.is_empty()) && !self.stations[m].open.is_empty()
@@ -120,9 +104,6 @@ impl Pool {
     /// The time that own orders hold on a machine, if it has any.
     pub(super) fn held_time(&self, m: usize) -> Option<Windows> {
         let line = self.own[m].as_ref().filter(|line| !line.is_empty())?;
-        let started_by = |now: &i64| line.partition_point(|held| held.planned.start <= *now);
-        let count = self.yielding.get(&m).map_or(line.len(), started_by);
-
-        Some(held_time(&line[..count], &self.stations[m], self.cut))
+        Some(held_time(line, &self.stations[m], self.cut))
     }
 }

@@ -15,8 +15,6 @@ use std::sync::Arc;
 
 /// Buffers for overruns, in percent of the standard deviation of an operation's time.
 const BUFFERS_PERCENT: [i64; 3] = [0, 100, 220];
-/// A broken promise weighs as much as this much tardiness.
-pub(crate) const BROKEN_PROMISE_HOURS: i64 = 200;
 /// Most placements of one search that get a forecast.
 pub(crate) const FORECASTS_MAX: usize = 16;
 
@@ -73,12 +71,6 @@ pub(crate) fn places(pool: &Pool, steps: &[solver::Step]) -> Vec<Place> {
     steps.iter().map(place).collect()
 }
 
-/// What a loss of confidence below the service level weighs against cost, fen.
-pub(crate) fn risk_fen(state: View<'_>, lost_bp: u32) -> i64 {
-    (state.policy().tardiness_fen_per_minute * 60 * BROKEN_PROMISE_HOURS).saturating_mul(lost_bp.into())
-        / 10_000
-}
-
 /// The confidence in a lot's promise if its operations from index `from` on had these steps, basis points.
 pub(crate) fn confidence_at(
     state: View<'_>,
@@ -113,20 +105,6 @@ pub(crate) fn affected<'a>(state: View<'a>, m: &Move) -> impl Iterator<Item = Bo
     from_it.iter().filter_map(Occupation::operation).take(1 + AHEAD).map(|(id, _)| id)
 }
 
-/// The risk to a lot's promise and to those behind it if its operations from index `from` on had these steps, fen.
-pub(crate) fn risk_at_fen(
-    state: View<'_>,
-    pool: &Pool,
-    lot: &Booking,
-    from: usize,
-    steps: &[solver::Step],
-) -> i64 {
-    state.service_level_bp().map_or(0, |level| {
-        let short_bp = level - confidence_at(state, pool, lot, from, steps);
-        risk_fen(state, short_bp + state.harm_bp(&places(pool, steps), Some(lot.id)))
-    })
-}
-
 /// The lots whose `moves` use up a reserve: their own, or that of the work behind them.
 pub(crate) fn spenders(before: View<'_>, after: View<'_>, moves: &[Move]) -> BTreeSet<BookingId> {
     if after.service_level_bp().is_none() {
@@ -140,15 +118,6 @@ pub(crate) fn spenders(before: View<'_>, after: View<'_>, moves: &[Move]) -> BTr
     let spends =
         |m: &&Move| affected(m).any(|id| weakened.contains(&id) && (id == m.booking || !moved.contains(&id)));
     moves.iter().filter(spends).map(|m| m.booking).collect()
-}
-
-/// What the policy charges for those of `moves` that take a job to another plant, fen.
-pub(crate) fn plant_changes_fen(state: View<'_>, moves: &[Move]) -> i64 {
-    let changes_plant = |m: &&Move| {
-        let job = state.traveller(m.booking).and_then(|traveller| traveller.job_of(m.booking, m.operation));
-        job.zip(state.stations().get(&m.machine)).is_some_and(|(job, to)| job.plant != to.machine.plant)
-    };
-    moves.iter().filter(changes_plant).count() as i64 * i64::from(state.fulfilment_rules().plant_change_fen)
 }
 
 /// The cheapest placement, and then the cheapest of those that end sooner, and so on.

@@ -1,9 +1,8 @@
-//! A displaced or late lot takes a turn in the queues, and the work behind it waits.
+//! An operator: a displaced or late lot takes a turn in the queues, and the work behind it waits.
 
-use super::alone::{self, Keep, awaits_promise};
 use super::plan::Repair;
 use super::queues;
-use super::remedies::first_free_step;
+use super::remainder::{self, Keep, awaits_promise, first_movable_step, is_online};
 use crate::pool::Pool;
 use crate::view::View;
 use millpool_alliance::{Booking, DisturbanceKind, MachineId, Status, TICK_S};
@@ -42,19 +41,19 @@ pub(super) fn on_any_machines(state: View<'_>, pool: &Pool, lot: &Booking) -> Ve
 
 /// The first step to place; None if no other work waits for this lot.
 fn first_step(state: View<'_>, lot: &Booking) -> Option<usize> {
-    let is_online = lot.steps.iter().all(|step| step.is_finished() || state.silent_since(step).is_none());
-    let is_stranded = lot.steps.iter().any(|step| alone::is_stranded(state, lot, step));
+    let is_stranded = lot.steps.iter().any(|step| remainder::is_stranded(state, lot, step));
     let has_claim = lot.status == Status::Confirmed
         && lot.at_risk()
         && !lot.order.is_slot()
         && !awaits_promise(state, lot);
 
-    first_free_step(state, lot).filter(|_| state.tracks_floor() && has_claim && is_online && !is_stranded)
+    let may_queue = state.tracks_floor() && has_claim && is_online(state, lot) && !is_stranded;
+    first_movable_step(state, lot).filter(|_| may_queue)
 }
 
 fn job_of(state: View<'_>, pool: &Pool, lot: &Booking, from: usize, kept: Keep) -> Option<Job> {
-    let job = alone::job_of(state, pool, lot, from..lot.steps.len())?;
-    alone::keeping(state, pool, lot, from, job, kept)
+    let job = remainder::job_of(state, pool, lot, from..lot.steps.len())?;
+    remainder::keeping(state, pool, lot, from, job, kept)
 }
 
 fn last_machine<'a>(state: View<'a>, lot: &'a Booking, k: usize) -> Option<&'a MachineId> {

@@ -1,28 +1,37 @@
 //! Repair: reschedules work that a disturbance has displaced or stranded ([`State::stranded_by`]), within its promise if
 //! possible, else as soon as possible. Late work moves if that makes it on time, or much less late.
 //!
-//! A delayed lot first tries to keep its turn in the `queues`. Only then is it placed `alone`, or helped by `remedies`.
-//! Plant changes are charged, and under a service level so is the risk that is left. Other work moves only within its promises.
+//! Four operators propose repairs, the cheapest to run first, until one is good enough: `in_turn`, `free_time`, `remedies` and
+//! `running`. The `selection` keeps the one that costs the plan least. Other work moves only within its promises.
 
-mod alone;
+mod free_time;
 mod in_turn;
 mod plan;
 pub(crate) mod queues;
+mod remainder;
 mod remedies;
 mod running;
+mod selection;
 
-pub use alone::LESS_LATE_S;
 #[doc(hidden)]
 pub use plan::Repair;
 pub(crate) use plan::queues_command;
+#[doc(hidden)]
+pub use queues::LapsedOffers;
+pub use selection::LESS_LATE_S;
 
-use crate::pool::{Pool, reserve};
+use crate::pool::Pool;
 use crate::search::AllowedMoves;
 use crate::view::View;
-use alone::is_stranded;
-use millpool_alliance::own::Priority;
 use millpool_alliance::{Booking, BookingId, Command, MachineId, Move, State, Status};
+use remainder::{Keep, awaits_promise, is_online, is_stranded, must_move};
+use selection::Selection;
 use std::collections::BTreeSet;
+
+/// A delayed lot keeps its turn within this of the service level, basis points. It takes other work's turns as its reserve shrinks.
+const IN_TURN_BP: u32 = 3000;
+/// Any other repair is good enough within this.
+const ENOUGH_BP: u32 = 1000;
 
 // Previous names.
 #[doc(hidden)]
@@ -58,14 +67,15 @@ pub fn is_held_offline(state: &State, booking: &Booking) -> bool {
 /// Reschedules `booking` from its first step that is displaced, stranded, or held at an offline plant. If it has none but is
 /// late, it reschedules the steps after those that are already due or that an offline plant may make. None if no time is free.
 pub fn moves(state: &State, pool: &mut Pool, booking: &Booking) -> Option<Vec<Move>> {
-    let means = AllowedMoves { moves: true, ..AllowedMoves::PLAIN };
     let state = View::of(state);
-    let queued = in_turn::on_any_machines(state, pool, booking)
-        .into_iter()
-        .map(|it| Repair::of_moves(it.moves))
-        .collect();
+    let mut selection = Selection::new(state, booking);
 
-    elsewhere(state, pool, booking, means, queued, &mut None).map(|repair| repair.moves)
+    // The caller commits them as ordinary moves.
+    let queued = in_turn::on_any_machines(state, pool, booking);
+    selection.consider(queued.into_iter().map(|it| Repair::of_moves(it.moves)));
+
+    let allowed = AllowedMoves { moves: true, ..AllowedMoves::PLAIN };
+    Search { state, lot: booking, allowed, selection, excess_fen: &mut None }.run(pool).map(|it| it.moves)
 }
 
 /// The same with overtime and sub-lots, where they help.
@@ -74,36 +84,39 @@ pub fn best(state: &State, pool: &mut Pool, lot: &Booking) -> Option<Repair> {
     within_limit(View::of(state), pool, lot, AllowedMoves::of(&lot.order), &mut None)
 }
 
-/// The best repair by these means. It also finds the least amount by which a placement exceeded the limit for stand-ins.
+/// The best repair by the allowed means. It also finds the least amount by which a placement exceeded the limit for stand-ins.
 pub(crate) fn within_limit(
     state: View<'_>,
     pool: &mut Pool,
     lot: &Booking,
-    means: AllowedMoves,
+    allowed: AllowedMoves,
     excess_fen: &mut Option<i64>,
 ) -> Option<Repair> {
-    let mut queued = Vec::new();
-    if let Some(repair) = in_turn::on_its_machines(state, pool, lot) {
-        if in_turn::is_delayed(lot) && remedies::is_enough(state, lot, &repair) {
-            return Some(repair);
-        }
-        queued.push(repair);
+    let mut selection = Selection::new(state, lot);
+
+    selection.consider(in_turn::on_its_machines(state, pool, lot));
+    if in_turn::is_delayed(lot) && selection.is_within(IN_TURN_BP) {
+        return selection.into_best();
     }
 
-    queued.extend(in_turn::on_any_machines(state, pool, lot));
-    elsewhere(state, pool, lot, means, queued, excess_fen)
+    selection.consider(in_turn::on_any_machines(state, pool, lot));
+    Search { state, lot, allowed, selection, excess_fen }.run(pool)
 }
 
 /// The command that uses the free time on some machines whose work has changed, and lets the orders with slack wait for those
 /// without. None if nothing should move.
 #[doc(hidden)]
-pub fn left_shift(state: &State, machines: &BTreeSet<MachineId>) -> Option<Command> {
+pub fn left_shift(
+    state: &State,
+    machines: &BTreeSet<MachineId>,
+    lapsed: &mut LapsedOffers,
+) -> Option<Command> {
     let state = View::of(state);
     if !state.tracks_floor() || machines.is_empty() {
         return None;
     }
 
-    let moves = Some(queues::left_shift(state, machines)).filter(|moves| !moves.is_empty())?;
+    let moves = Some(queues::left_shift(state, machines, lapsed)).filter(|moves| !moves.is_empty())?;
     let command = queues_command(moves, state.revision());
 
     let checked = state.after_plan(command.clone());
@@ -111,49 +124,80 @@ pub fn left_shift(state: &State, machines: &BTreeSet<MachineId>) -> Option<Comma
     Some(command)
 }
 
-/// The best of some repairs in the `queued` turns, of one in free time, and of the search.
-fn elsewhere(
-    state: View<'_>,
-    pool: &mut Pool,
-    lot: &Booking,
-    means: AllowedMoves,
-    queued: Vec<Repair>,
-    excess_fen: &mut Option<i64>,
-) -> Option<Repair> {
-    let alone = alone::at_best_cut(state, pool, lot, excess_fen).map(Repair::of_moves);
-    // A proposal that the state refuses would be found and refused again in every round.
-    let alone = alone.filter(|repair| repair.applied(state, lot.id).is_some());
-
-    let plain = remedies::best_of(state, lot, alone, queued);
-    let found = remedies::better(state, pool, lot, plain.as_ref(), means).or(plain);
-
-    ahead_of_own_work(state, pool, lot, found.as_ref()).or(found)
+/// The search for a repair that does not rely on a turn in the queues.
+struct Search<'a> {
+    state: View<'a>,
+    lot: &'a Booking,
+    allowed: AllowedMoves,
+    selection: Selection<'a>,
+    excess_fen: &'a mut Option<i64>,
 }
 
-/// After a breakdown: a repair that saves the promise at the expense of that member's own work, if the one `found` does not and
-/// the added lateness weighs less than a broken promise.
-fn ahead_of_own_work(state: View<'_>, pool: &Pool, lot: &Booking, found: Option<&Repair>) -> Option<Repair> {
-    let own = state.own_plan(state.member_with_breakdown(lot)?)?;
-    let saved = |repair: &Repair| {
-        let after = repair.applied(state, lot.id)?;
-        (!after.view().bookings().get(&lot.id)?.at_risk()).then_some(after)
-    };
-    if found.and_then(saved).is_some() {
-        return None;
+impl Search<'_> {
+    fn run(mut self, pool: &mut Pool) -> Option<Repair> {
+        let state = self.state;
+        pool.hold_own_work(state.own_cut());
+        self.try_free_time(pool);
+
+        // Own work may leave a better gap where it is planned than at its latest places.
+        if state.has_own_work() && !self.selection.is_within(0) {
+            pool.hold_own_work(i64::MAX);
+            self.try_free_time(pool);
+        }
+        pool.hold_own_work(state.own_cut());
+        self.try_remedies(pool);
+
+        self.selection.into_best()
     }
 
-    let pool = &mut pool.without_own_work_of(&own, state.now());
-    let alone = alone::around_own_work(state, pool, lot, &mut None).map(Repair::of_moves);
-    let repair = remedies::better(
-        state,
-        pool,
-        lot,
-        alone.as_ref(),
-        AllowedMoves { moves: true, ..AllowedMoves::PLAIN },
-    )
-    .or(alone)?;
+    fn try_free_time(&mut self, pool: &mut Pool) {
+        let Search { state, lot, .. } = *self;
 
-    let added =
-        saved(&repair)?.view().own_plan(&own.book.member)?.weighted_lateness_s() - own.weighted_lateness_s();
-    (added <= reserve::BROKEN_PROMISE_HOURS * 3600 * Priority::Normal.weight()).then_some(repair)
+        // Late work is tried again often, and the widest search shows that none can help.
+        if !must_move(state, lot)
+            && free_time::propose(state, pool, lot, Keep::Nothing, self.excess_fen).is_none()
+        {
+            return;
+        }
+
+        for &kept in Keep::choices(state, lot) {
+            self.selection.consider(free_time::propose(state, pool, lot, kept, self.excess_fen));
+
+            // The buyer has agreed to a new date with these plants.
+            let is_settled = awaits_promise(state, lot) && !self.selection.is_empty();
+            if is_settled || self.selection.is_within(ENOUGH_BP) {
+                return;
+            }
+        }
+    }
+
+    fn try_remedies(&mut self, pool: &mut Pool) {
+        let Search { state, lot, .. } = *self;
+        if lot.order.is_slot() || !is_online(state, lot) || self.selection.is_within(ENOUGH_BP) {
+            return;
+        }
+
+        let means = self.useful_means();
+        self.selection.consider(remedies::propose(state, pool, lot, means, self.selection.completes_at()));
+        if means.overtime && !awaits_promise(state, lot) {
+            self.selection.consider(running::with_overtime(state, pool, lot));
+        }
+    }
+
+    fn useful_means(&self) -> AllowedMoves {
+        let Search { state, lot, allowed, .. } = *self;
+        let is_missed = !self.selection.keeps_promise();
+
+        // Late work is tried again whenever time is freed, so others move only once for each displacement.
+        let is_displaced = lot.completes_at().is_none();
+        let is_worth_moving = is_displaced && (is_missed || state.service_level_bp().is_some());
+        let is_funded =
+            state.rescue_budget_fen(lot).is_some() || is_displaced && state.spare_overtime_fen(lot.id) > 0;
+
+        AllowedMoves {
+            moves: allowed.moves && lot.status != Status::Held && is_worth_moving,
+            overtime: allowed.overtime && is_funded,
+            lots_max: if is_missed { state.sub_lots_max(lot).min(allowed.lots_max) } else { 1 },
+        }
+    }
 }

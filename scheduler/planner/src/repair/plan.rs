@@ -48,7 +48,11 @@ impl Repair {
         Repair { claims: option.claims.clone(), sub_lots, ..Repair::of_moves(moves) }
     }
 
-    pub(super) fn only_moves(&self) -> bool {
+    pub(super) fn is_same(&self, other: &Repair) -> bool {
+        self.moves == other.moves && self.claims == other.claims && self.sub_lots == other.sub_lots
+    }
+
+    fn only_moves(&self) -> bool {
         self.claims.is_empty() && self.sub_lots.is_empty()
     }
 

@@ -1,7 +1,9 @@
-//! Overtime for an operation that is running, and so cannot move.
+//! An operator: overtime for an operation that is running.
 
-use super::alone;
+use super::free_time;
 use super::plan::Repair;
+use super::remainder::Keep;
+use super::selection::price;
 use crate::pool::Pool;
 use crate::view::View;
 use millpool_alliance::overtime::Claim;
@@ -11,12 +13,7 @@ use millpool_alliance::{Booking, Window};
 const PERIODS_MAX: usize = 5;
 
 /// The fewest evenings during a running operation that save the promise, with the repair of the steps after it.
-pub(super) fn with_overtime(
-    state: View<'_>,
-    pool: &mut Pool,
-    lot: &Booking,
-    keeps_promise: impl Fn(&Repair) -> bool,
-) -> Option<Repair> {
+pub(super) fn with_overtime(state: View<'_>, pool: &mut Pool, lot: &Booking) -> Option<Repair> {
     let k = lot.steps.iter().rposition(|step| !step.is_planned()).filter(|k| !lot.steps[*k].is_finished())?;
     let place = lot.steps[k].place.as_ref().filter(|_| lot.order.route[k].splittable)?;
     let periods =
@@ -36,8 +33,15 @@ pub(super) fn with_overtime(
         let after = state.with_rescue(lot.id, &claims).ok()?;
         let sooner = after.view().bookings().get(&lot.id)?;
         pool.reload(after.view(), &place.machine);
-        let moves = alone::at_best_cut(after.view(), pool, sooner, &mut None).unwrap_or_default();
+        let mut choices = Keep::choices(state, lot).iter();
+        let saving = choices.find_map(|&kept| {
+            let rest = free_time::propose(after.view(), pool, sooner, kept, &mut None);
+            let repair =
+                Repair { claims: claims.clone(), ..rest.unwrap_or_else(|| Repair::of_moves(Vec::new())) };
+
+            price(state, lot, repair.clone())?.keeps_promise.then_some(repair)
+        });
         pool.reload(state, &place.machine);
-        Some(Repair { claims, ..Repair::of_moves(moves) }).filter(&keeps_promise)
+        saving
     })
 }

@@ -38,6 +38,7 @@ pub(crate) struct SpeculativeState {
     /// The machines whose work the floor has changed since their queues were last examined.
     changed: BTreeSet<MachineId>,
     lapses_noted_at: i64,
+    lapsed: repair::LapsedOffers,
     /// Built when it is first needed, and again when the registry has changed.
     pool: Option<Pool>,
 }
@@ -52,6 +53,7 @@ impl SpeculativeState {
             repaired_at: 0,
             changed: BTreeSet::new(),
             lapses_noted_at: 0,
+            lapsed: repair::LapsedOffers::default(),
             pool: None,
         }
     }
@@ -145,6 +147,10 @@ impl SpeculativeState {
         self.time_freed |= outcome.changes.bookings.values().any(is_short);
         if self.state.tracks_floor() && changes_floor(&entry.command) {
             self.changed.extend(outcome.changes.machines.iter().cloned());
+        } else if self.state.tracks_floor() {
+            let lots = outcome.changes.bookings.values();
+            self.changed
+                .extend(lots.filter_map(|lot| repair::queues::without_review(View::of(&self.state), lot)));
         }
     }
 
@@ -164,7 +170,7 @@ impl SpeculativeState {
     /// Examines them, and applies the entry that improves them, if there is one.
     pub(crate) fn left_shift_queues(&mut self, at: i64, disconnected: &BTreeSet<PlantId>) -> Option<Entry> {
         let state = self.state.as_of(at).without_word_of(disconnected);
-        let entry = repair::left_shift(&state, &self.changed).and_then(|command| {
+        let entry = repair::left_shift(&state, &self.changed, &mut self.lapsed).and_then(|command| {
             self.accept(Entry { at, caller: crate::operator(), request: None, command }).ok()
         });
 

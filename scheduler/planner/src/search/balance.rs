@@ -6,8 +6,9 @@
 
 use super::option::PlacementOption;
 use super::request::{Context, PlacedLot};
+use crate::cost::prices::LOAD_FEN_PER_HOUR;
+use crate::cost::wait_fen;
 use crate::pool::{Pool, reserve};
-use crate::prices::{LOAD_FEN_PER_HOUR, WAIT_FEN_PER_HOUR};
 use crate::view::View;
 use millpool_alliance::line::{Occupation, Station};
 use millpool_alliance::{MachineId, Window};
@@ -22,8 +23,13 @@ const LOAD_PERIOD_S: i64 = 48 * HOUR_S;
 const FORECASTS_MAX: usize = 3;
 
 /// An option that is on time, and better than the `cheapest` once waiting and load are counted.
+/// None if the cheapest machines have no other work, because there is then no queue to avoid.
 pub(super) fn better_than(context: Context<'_>, cheapest: &PlacementOption) -> Option<PlacementOption> {
     let Context { state, pool, request } = context;
+    if !cheapest.candidate.seats.iter().any(|(machine, _)| has_open_work(state, machine)) {
+        return None;
+    }
+
     let most_fen = cheapest.price_fen() * (100 + PREMIUM_MAX_PERCENT) / 100;
     let job = Job {
         budget: Some(most_fen),
@@ -70,8 +76,11 @@ fn option_fen(state: View<'_>, option: &PlacementOption) -> i64 {
     option.price_fen() + wait_fen(state, option.candidate.completes_at) + load.sum::<i64>()
 }
 
-fn wait_fen(state: View<'_>, until: i64) -> i64 {
-    (until - state.now()) * WAIT_FEN_PER_HOUR / HOUR_S
+fn has_open_work(state: View<'_>, machine: &MachineId) -> bool {
+    let Some(station) = state.stations().get(machine) else { return false };
+    let has_pool_work = station.line.last().is_some_and(|work| work.end > state.now());
+
+    has_pool_work || state.own_line(station).is_some_and(|line| !line.is_empty())
 }
 
 /// The hours of work in a place, priced by the share of its machine's time that is taken.

@@ -142,20 +142,16 @@ fn orders_wait_for_bought_parts_until_the_booking_is_cancelled() {
 }
 
 #[test]
-fn after_a_breakdown_a_promise_outweighs_a_few_hours_of_own_lateness() {
+fn a_repair_after_a_breakdown_makes_no_own_order_late() {
     let mut alliance = shop(true);
     let id = alliance.book(milling(4), &[("m1", hour(4))]);
     add(&mut alliance, [released(1, job("A", 11, &[("m2", 10)]))]);
     alliance.happens("m1", down(hour(30)));
-    let moves = crate::repair::moves(
-        &alliance.state,
-        &mut Pool::build(&alliance.state, alliance.now),
-        alliance.booking(&id),
-    );
+
+    let pool = &mut Pool::build(&alliance.state, alliance.now);
+    let moves = crate::repair::moves(&alliance.state, pool, alliance.booking(&id));
     alliance.plan(millpool_alliance::PlanKind::Repair, moves.unwrap()).unwrap();
-    assert!(!alliance.booking(&id).at_risk() && view(&alliance, "A").outlook.is_known_late);
-    assert!(
-        drafted(&alliance, OwnChange::default(), false).unwrap().take_back_would_help,
-        "the member can overrule"
-    );
+
+    assert_eq!(view(&alliance, "A").status, OwnStatus::OnTime);
+    assert_eq!(alliance.place(&id, 0), Some(("m2".into(), hour(11), hour(15))));
 }

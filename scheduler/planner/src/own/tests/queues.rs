@@ -1,9 +1,14 @@
 //! The plan follows the floor, and whoever has slack waits. These run under the recommended preset.
 
 use super::*;
+use crate::explain::{Question, explain};
+use crate::repair::LapsedOffers;
 use millpool_alliance::arrange::Layout;
 use millpool_alliance::command::{Event, Happening};
-use millpool_alliance::fulfilment::{Act, Action, DatedReport, Fulfil, PolicyChange, PolicyExtension, Rules};
+use millpool_alliance::fulfilment::{
+    Act, Action, DatedReport, Fulfil, PolicyChange, PolicyExtension, Rules, Unplaced,
+};
+use millpool_alliance::people::{AccessChange, Buyer};
 use millpool_alliance::{DisturbanceKind, Operation, Terms};
 
 fn floor() -> Alliance {
@@ -29,13 +34,19 @@ fn lot(alliance: &mut Alliance, pieces: i64, start_h: i64, by_h: i64) -> Booking
 
 /// What the leader does after an entry.
 fn settle(alliance: &mut Alliance) {
+    settle_remembering(alliance, &mut LapsedOffers::default());
+}
+
+fn settle_remembering(alliance: &mut Alliance, lapsed: &mut LapsedOffers) {
     for id in crate::repair::backlog(&alliance.state) {
         let pool = &mut Pool::build(&alliance.state, alliance.now);
         if let Some(found) = crate::repair::best(&alliance.state, pool, alliance.booking(&id)) {
             alliance.ok(operator(), found.command(id, alliance.revision));
         }
     }
-    if let Some(command) = crate::repair::left_shift(&alliance.state, &["m1", "m2"].map(machine_id).into()) {
+    if let Some(command) =
+        crate::repair::left_shift(&alliance.state, &["m1", "m2"].map(machine_id).into(), lapsed)
+    {
         alliance.ok(operator(), command);
     }
 }
@@ -246,7 +257,10 @@ fn only_ready_work_moves_into_free_time_and_is_listed_as_startable() {
     assert_eq!(startable(&alliance), [(ready, 0)]);
     settle(&mut alliance);
     assert_eq!([ready, unsent].map(|id| on_m1(&alliance, id)), [(0, 120), (240, 360)]);
-    assert!(crate::repair::left_shift(&alliance.state, &[machine_id("m1")].into()).is_none());
+    assert!(
+        crate::repair::left_shift(&alliance.state, &[machine_id("m1")].into(), &mut Default::default())
+            .is_none()
+    );
 
     report(&mut alliance, hour(0), started(&ready, 0));
     receive(&mut alliance, unsent);
@@ -267,21 +281,83 @@ fn an_early_finish_advances_the_next_lot_unless_it_is_a_matter_of_minutes() {
 }
 
 #[test]
-fn an_earlier_start_binds_nobody_and_moves_back_with_the_clock() {
+fn an_earlier_start_binds_nobody_and_is_not_moved_forth_and_back() {
     let mut alliance = floor();
     let id = lot(&mut alliance, 2, 50, 200);
     receive(&mut alliance, id);
     settle(&mut alliance);
     assert_eq!(on_m1(&alliance, id).0, 0);
 
-    for (now, start) in [(10, 0), (2400, 2400), (3100, 2400)] {
+    let lapsed = &mut LapsedOffers::default();
+    for (now, start) in [(10, 0), (40, 3000), (80, 3000), (2400, 3000), (3100, 3000)] {
         alliance.tick(hour(0) + now * MINUTE);
-        settle(&mut alliance);
+        settle_remembering(&mut alliance, lapsed);
         assert_eq!(on_m1(&alliance, id).0, start);
+        assert_eq!(alliance.state.startable(alliance.station("m1"), None), [(id, 0)]);
 
         let delays = alliance.state.outcome_record(id).unwrap().lot(id).unwrap().delays_at(alliance.now);
         assert_eq!(delays.iter().map(|delay| delay.seconds).sum::<i64>(), (now - 3000).max(0) * MINUTE);
     }
+}
+
+#[test]
+fn an_earlier_start_leaves_the_buyer_the_right_to_cancel() {
+    for (now, may_cancel) in [(hour(0) + 10 * MINUTE, true), (hour(50) + 10 * MINUTE, false)] {
+        let mut alliance = floor();
+        let id = lot(&mut alliance, 2, 50, 200);
+        receive(&mut alliance, id);
+        settle(&mut alliance);
+        assert_eq!(on_m1(&alliance, id).0, 0);
+
+        // An overdue lot can always be cancelled, so the plan has caught up with the clock.
+        alliance.tick(now.min(hour(40)));
+        settle(&mut alliance);
+        alliance.tick(now);
+
+        let cancelled = alliance.try_do(buyer("bo"), Command::Cancel { booking: id, reason: String::new() });
+        assert_eq!(cancelled.is_ok(), may_cancel);
+    }
+}
+
+#[test]
+fn an_order_has_no_date_while_its_purchase_has_no_plant() {
+    let mut alliance = floor();
+    add(&mut alliance, [job("A", 200, &[("m2", 1)])]);
+    let booking = lot(&mut alliance, 2, 50, 100);
+    let id = PrincipalId::trusted("bo");
+    alliance.ok(operator(), Command::PutBuyer(Buyer { id: id.clone(), name: "Bo".into() }));
+    alliance.ok(operator(), Command::Access(Box::new(AccessChange::Link { member: ya(), buyer: Some(id) })));
+    let purchase = Some(Purchase { number: 1, booking, from_step: 0, delivery_s: 0, step_count: 0 });
+    let edit = Edit { purchase, ..alliance.state.own_edit(&ya(), OwnChange::default()).unwrap() };
+    commit(&mut alliance, edit).unwrap();
+
+    alliance.happens("m1", down(hour(80)));
+    assert_eq!(view(&alliance, "A").status, OwnStatus::OnTime, "it only waits for its repair");
+
+    let unplaced = Unplaced { lot: booking, extra_fen: 0 };
+    alliance.ok(operator(), Command::Fulfil(Box::new(Fulfil::Unplaced(unplaced))));
+    assert_eq!(view(&alliance, "A").status, OwnStatus::Unplanned);
+    assert_eq!(own(&alliance).cause(view(&alliance, "A")).unwrap().id(), "own-cause-no-plant");
+
+    settle(&mut alliance);
+    assert_eq!(view(&alliance, "A").status, OwnStatus::OnTime);
+    assert!(view(&alliance, "A").record.purchase.is_some() && !view(&alliance, "A").outlook.is_known_late);
+}
+
+#[test]
+fn overdue_work_is_expected_from_now_on_and_has_one_reason() {
+    let mut alliance = floor();
+    let id = lot(&mut alliance, 2, 4, 100);
+    alliance.tick(hour(30));
+
+    let overdue = alliance.state.bookings().get(&id).unwrap().clone();
+    assert_eq!(overdue.completes_at(), Some(hour(6)));
+    assert_eq!(alliance.state.earliest_completion(&overdue), Some(hour(32)));
+
+    let pool = Pool::build(&alliance.state, alliance.now);
+    let why = explain(&alliance.state, &pool, &Question::Booking(overdue)).unwrap();
+    assert_eq!((why.reasons.len(), why.relaxations.len()), (1, 0));
+    assert!(why.reasons[0].contains("no plant has reported its start"));
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use super::model::Queues;
 use super::timing::ADVANCE_MIN_S;
-use crate::prices::IDLE_FEN_PER_HOUR;
+use crate::cost::prices::IDLE_FEN_PER_HOUR;
 
 /// The first turns of a queue, before which idle time is filled from behind.
 const FRONT_TURNS: usize = 5;

@@ -1,15 +1,48 @@
-//! A start that has moved forward is an offer. If the plant does not take it, the step moves back with the clock.
+//! A start that has moved forward is an offer. If the plant does not take it, the step returns to its
+//! agreed start and stays there. The dispatch list still shows that it can start now.
 
-use super::model::{Queues, Work};
+use super::model::{Place, Queues, Work};
 use super::turns::Change;
 use crate::view::View;
 use millpool_alliance::line::{Occupation, Phase, Station};
-use millpool_alliance::{Booking, MachineId, Window};
+use millpool_alliance::{Booking, BookingId, MachineId, Window};
+use std::collections::BTreeMap;
 
 /// How long the offer stands, seconds.
 const OFFER_S: i64 = 1800;
 
-/// The machines with such a step.
+/// The operations whose offer has lapsed. Only the leader remembers them, so the next leader may
+/// offer each once more.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default)]
+pub struct LapsedOffers(BTreeMap<(BookingId, usize), Lapse>);
+
+/// The circumstances in which an offer lapsed. When they change, it can be made again.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Lapse {
+    machine: MachineId,
+    had_pieces: bool,
+}
+
+impl Lapse {
+    /// None unless the operation is planned.
+    fn of(state: View<'_>, lot: &Booking, operation: usize) -> Option<Lapse> {
+        let step = lot.steps.get(operation).filter(|step| step.is_planned() && lot.is_open())?;
+        let machine = step.place.as_ref()?.machine.clone();
+
+        Some(Lapse { machine, had_pieces: state.is_ready(lot, operation as u32) })
+    }
+}
+
+impl LapsedOffers {
+    fn forget_outdated(&mut self, state: View<'_>) {
+        self.0.retain(|(id, operation), lapse| {
+            state.bookings().get(id).and_then(|lot| Lapse::of(state, lot, *operation)).as_ref() == Some(lapse)
+        });
+    }
+}
+
+/// The machines with an offer that has just lapsed.
 pub(crate) fn with_lapsed_start(state: View<'_>) -> Vec<MachineId> {
     let is_lapsed = |work: &Occupation| {
         let (id, operation) = work.operation().filter(|_| work.phase == Phase::Planned)?;
@@ -36,22 +69,41 @@ fn has_lapsed(state: View<'_>, lot: &Booking, operation: usize, place: Window) -
 }
 
 impl Queues<'_> {
-    pub(super) fn move_lapsed_steps(&mut self, machines: &[usize]) {
+    /// Returns the steps whose offers lapse on some machines, and keeps all that have lapsed from advancing.
+    pub(super) fn move_lapsed_steps(&mut self, machines: &[usize], lapsed: &mut LapsedOffers) {
+        lapsed.forget_outdated(self.state);
         for &machine in machines {
             for step in self.machines[machine].queue.clone() {
-                self.move_if_lapsed(step);
+                self.move_if_lapsed(step, lapsed);
+            }
+        }
+
+        for step in &mut self.steps {
+            if let Work::Pool { lot, operation } = step.work
+                && lapsed.0.contains_key(&(lot.id, operation))
+            {
+                step.floor = step.start().max(self.from).into();
             }
         }
     }
 
-    fn move_if_lapsed(&mut self, step: usize) -> Option<Change> {
+    fn move_if_lapsed(&mut self, step: usize, lapsed: &mut LapsedOffers) -> Option<Change> {
         let Work::Pool { lot, operation } = self.steps[step].work else { return None };
         let place =
             self.steps[step].place.filter(|place| has_lapsed(self.state, lot, operation, place.window))?;
+        lapsed.0.insert((lot.id, operation), Lapse::of(self.state, lot, operation)?);
 
-        let length = self.machines[place.machine].queue.len();
-        let turns = self.turns_from(Change { step, place, turn: self.turn_of(step)?, fen: 0 });
+        // If other work has taken its old place and it cannot wait longer, it stays near the clock.
+        let agreed = Place { earliest: self.state.agreed_start(lot, operation as u32), ..place };
+        self.take_best_turn(step, agreed).or_else(|| self.take_best_turn(step, place))
+    }
+
+    fn take_best_turn(&mut self, step: usize, place: Place) -> Option<Change> {
+        let others = self.machines[place.machine].queue.len() - 1;
+        let turn = self.first_useful_turn(step, place).saturating_sub(1).max(self.turn_of(step)?);
+        let turns = self.turns_from(Change { step, place, turn, fen: 0 });
+
         let fen_per_hour = self.orders[self.steps[step].order].penalty.fen_per_hour();
-        self.make_best(step, turns.filter(|change| change.turn < length).collect(), fen_per_hour, i64::MAX)
+        self.make_best(step, turns.filter(|change| change.turn <= others).collect(), fen_per_hour, i64::MAX)
     }
 }

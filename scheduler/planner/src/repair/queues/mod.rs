@@ -2,10 +2,10 @@
 //!
 //! - `model`: the queues and their steps, which `pool_work` and `own_work` read from the state.
 //! - `timing`: a change of one turn, and the times that follow. It fails if it makes any order late, or later.
-//! - `objective`: what a step's place costs. `penalty`: what an order's end does.
+//! - `objective`: what a step's place costs.
 //! - `turns`: an order that is displaced or short of reserve takes the turns that others can spare.
 //! - `ejection`: the lots ahead of it choose their turns again.
-//! - `idle`: ready work moves into free time. `lapses`: it moves back if nobody starts it.
+//! - `idle`: ready work moves into free time. `lapses`: it returns if nobody starts it.
 //!
 //! The result is a list of pool moves. The state machine times the own steps around them.
 
@@ -15,15 +15,16 @@ mod lapses;
 mod model;
 mod objective;
 mod own_work;
-mod penalty;
 mod pool_work;
 mod timing;
 mod turns;
 
+pub use lapses::LapsedOffers;
 pub(crate) use lapses::with_lapsed_start;
 
 use crate::pool::Pool;
 use crate::view::View;
+use millpool_alliance::fulfilment::JobStage;
 use millpool_alliance::own::{Edit, PoolMove};
 use millpool_alliance::{Booking, MachineId, Move};
 use millpool_solver::Job;
@@ -31,15 +32,29 @@ use model::Queues;
 use std::collections::BTreeSet;
 
 /// The moves that use the free time on some machines, and restore the reserves of the orders on them.
-pub(super) fn left_shift(state: View<'_>, machines: &BTreeSet<MachineId>) -> Vec<Move> {
+pub(super) fn left_shift(
+    state: View<'_>,
+    machines: &BTreeSet<MachineId>,
+    lapsed: &mut LapsedOffers,
+) -> Vec<Move> {
     let mut queues = Queues::of(state, state.now());
     let machines = queues.indices(machines);
 
+    queues.move_lapsed_steps(&machines, lapsed);
     queues.end_pauses(&machines);
-    queues.move_lapsed_steps(&machines);
     queues.use_idle_time(&machines);
     queues.hurry_orders(&machines);
     queues.moves()
+}
+
+/// The first machine of a new lot that was planned with time for a review, if its plant has accepted it at once.
+pub(crate) fn without_review(state: View<'_>, lot: &Booking) -> Option<MachineId> {
+    let job = state.traveller(lot.id)?.job_of(lot.id, 0)?;
+    let station = state.stations().get(&lot.steps[0].place.as_ref()?.machine)?;
+    let is_just_accepted = job.stage == JobStage::Accepted && job.offer_at == state.now();
+
+    (is_just_accepted && state.review_ends(&lot.order, &station.machine).is_some())
+        .then(|| station.id().clone())
 }
 
 /// `edit` with the sequence and the waits that make room for its member's urgent orders; None if no pool work can help. `state`

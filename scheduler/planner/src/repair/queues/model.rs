@@ -1,6 +1,6 @@
 //! The machines' queues of own and pool steps.
 
-use super::penalty::DueDatePenalty;
+use crate::cost::DueDatePenalty;
 use crate::view::View;
 use millpool_alliance::family::Family;
 use millpool_alliance::line::{Occupation, Phase, Station, Use};

@@ -1,7 +1,7 @@
 //! A member's own steps in the queues.
 
 use super::model::{Link, Order, Place, Queues, Step, Work};
-use super::penalty::DueDatePenalty;
+use crate::cost::{DueDatePenalty, with_open_steps};
 use millpool_alliance::own::{OrderView, OwnPlan, Seat, Stage, Task};
 
 impl<'a> Queues<'a> {
@@ -57,14 +57,14 @@ impl<'a> Queues<'a> {
     ) -> Option<usize> {
         let order = self.orders.len();
         let first = self.steps.len();
-        let due = (of.order.due - of.order.final_wait_s()).min(own.ships_by(of).unwrap_or(i64::MAX));
+        let penalty = DueDatePenalty::of_own_order(own, of);
         // The queues know only chains of steps.
         let is_split = of.record.sub_lot.is_some()
             || (0..of.route.len()).any(|k| own.runs(of, k).skip(1).any(|(run, _)| run.route[0].is_open()));
         let open = of.route.iter().enumerate().filter(|(_, task)| task.is_open());
-        let latest_end = open.clone().map(|(_, task)| task.end).fold(due, i64::max);
+        let latest_end = open.clone().map(|(_, task)| task.end).fold(penalty.due(), i64::max);
 
-        for (k, task) in open.clone() {
+        for (k, task) in open {
             let machine = task.machine.and_then(|m| machines[m as usize]);
             let Some((machine, window)) = machine.zip(task.window()) else { continue };
             let is_running = task.stage == Stage::Running;
@@ -93,8 +93,6 @@ impl<'a> Queues<'a> {
         }
 
         let steps = Some(first..self.steps.len()).filter(|steps| !steps.is_empty())?;
-        let penalty =
-            DueDatePenalty::of_own_order(due, of.order.priority, open.map(|(_, task)| own.left_s(task)));
         self.orders.push(Order { steps, penalty });
         Some(order)
     }
@@ -123,17 +121,4 @@ impl<'a> Queues<'a> {
             }
         }
     }
-}
-
-/// A member's orders and sub-lots that have an open step. Most of a book is finished work.
-fn with_open_steps<'a>(own: &OwnPlan<'a>) -> Vec<OrderView<'a>> {
-    let mut orders = Vec::new();
-    let mut task = 0;
-
-    while let Some(skipped) = own.plan.tasks[task..].iter().position(Task::is_open) {
-        let (of, k) = own.step_of((task + skipped) as u32);
-        task += skipped + of.route.len() - k;
-        orders.push(of);
-    }
-    orders
 }

@@ -2,7 +2,7 @@
 
 use super::lapses::is_offered_early;
 use super::model::{Link, Order, Place, Queues, Step, Work};
-use super::penalty::DueDatePenalty;
+use crate::cost::DueDatePenalty;
 use crate::pool::available_from;
 use millpool_alliance::fulfilment::JobStage;
 use millpool_alliance::line::{Station, Use};

@@ -39,6 +39,16 @@ fn work_leaves_a_queue_for_at_most_a_fifth_more() {
 }
 
 #[test]
+fn nobody_pays_more_in_an_empty_pool() {
+    let mut alliance = plants();
+    alliance.lend(rated("cheap", "ya-1", Mill, 100), &[(time(3, 8), time(3, 17))]);
+    alliance.lend(rated("sooner", "ya-1", Mill, 110), &weekdays(8, 17));
+
+    let id = place_balanced(&mut alliance, &pieces(4, time(30, 17)));
+    assert_eq!(machine_of(&alliance, id), "cheap");
+}
+
+#[test]
 fn the_lowest_price_and_a_budget_still_hold() {
     let mut alliance = beside_a_queue(4, 110);
     let order = pieces(4, time(30, 17));

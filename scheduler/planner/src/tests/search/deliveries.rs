@@ -80,10 +80,43 @@ fn accepting_a_job_with_material_frees_its_review_time_and_its_overtime() {
 
     let accept = Act::new(id, Action::AcceptJob, alliance.state.traveller(id).unwrap().jobs[0].id);
     alliance.ok(operator(), Command::Fulfil(Fulfil::Act(accept, Default::default()).into()));
-    let command = crate::repair::left_shift(&alliance.state, &[machine_id("m")].into()).unwrap();
+    let command =
+        crate::repair::left_shift(&alliance.state, &[machine_id("m")].into(), &mut Default::default())
+            .unwrap();
     alliance.ok(operator(), command);
 
     assert_eq!(alliance.place(&id, 0).unwrap().1, time(1, 8));
+    assert!(alliance.state.overtime_of(id).is_empty());
+}
+
+#[test]
+fn a_standing_rule_frees_the_review_time_and_its_overtime() {
+    let mut alliance = delivering();
+    offer_evenings(&mut alliance, "m");
+    let order = strict(supplied(pieces(6, time(1, 22)), true, false));
+    let earlier = place(&mut alliance, &order, Objective::Fastest);
+    let (_, start, end) = alliance.place(&earlier, 0).unwrap();
+    at(&mut alliance, start, "m", started(&earlier, 0));
+    at(&mut alliance, end, "m", finished(&earlier, 0));
+
+    let mut company = Company::new(Account::Member(MemberId::trusted("ya")));
+    let plant = Some(PlantId::trusted("ya-1"));
+    company.sites.push(Site { plant, review: Some(ReviewRule::NewParts), ..Site::default() });
+    alliance.ok(operator(), Command::Fulfil(Fulfil::PutCompany(company).into()));
+
+    alliance.tick(time(2, 19));
+    let again = strict(supplied(pieces(6, time(3, 22)), true, false));
+    let id = place(&mut alliance, &again, Objective::Fastest);
+    assert_eq!(alliance.place(&id, 0).unwrap().1, time(3, 12));
+    assert_eq!(alliance.state.overtime_of(id).len(), 1);
+
+    let machine = crate::repair::queues::without_review(View::of(&alliance.state), alliance.booking(&id));
+    let command =
+        crate::repair::left_shift(&alliance.state, &[machine.unwrap()].into(), &mut Default::default())
+            .unwrap();
+    alliance.ok(operator(), command);
+
+    assert_eq!(alliance.place(&id, 0).unwrap().1, time(3, 8));
     assert!(alliance.state.overtime_of(id).is_empty());
 }
 
