@@ -26,6 +26,12 @@ fn has_booked_time(lot: &Booking, slot: &HourlySlot) -> bool {
     place.is_some_and(|place| Window::new(place.start, place.end) == booked_time(lot, slot))
 }
 
+/// Whether a breakdown or an overrun has moved a slot. A plant that took the time back has decided so.
+fn waited_for_machine(lot: &Booking) -> bool {
+    let kind = lot.disturbances.last().map(|disturbance| disturbance.kind);
+    matches!(kind, Some(DisturbanceKind::Breakdown | DisturbanceKind::Overrun))
+}
+
 impl State {
     /// The pass after every command.
     pub(crate) fn return_slots(&mut self) {
@@ -37,16 +43,13 @@ impl State {
         }
     }
 
-    /// Whether a slot was lost, has returned, and has not been handed over. Its buyer was told that
-    /// it costs nothing, and may have made other plans.
+    /// Whether a slot has returned, and has not been handed over. Its buyer was told of another time
+    /// or of none, and may have made other plans.
     pub(crate) fn is_returned_slot(&self, id: BookingId) -> bool {
-        let Some(lot) = self.bookings().get(&id).filter(|lot| lot.order.is_slot()) else { return false };
-        let mut jobs = self.traveller(id).into_iter().flat_map(|t| &t.jobs);
+        let Some(lot) = self.bookings().get(&id).filter(|lot| lot.is_open()) else { return false };
+        let is_at_booked_time = lot.order.slot().is_some_and(|slot| has_booked_time(lot, slot));
 
-        lot.is_open()
-            && lot.steps[0].is_planned()
-            && lot.steps[0].place.is_some()
-            && jobs.any(|job| job.end_cause == Some(EndCause::Cancelled))
+        is_at_booked_time && lot.steps[0].is_planned() && waited_for_machine(lot)
     }
 
     /// The slots that lack their time on a machine which this entry has freed sooner than expected.
@@ -61,7 +64,7 @@ impl State {
         }
 
         let may_return = |lot: &&Arc<Booking>| {
-            let slot = lot.order.slot().filter(|_| lot.steps[0].is_planned());
+            let slot = lot.order.slot().filter(|_| lot.steps[0].is_planned() && waited_for_machine(lot));
             slot.is_some_and(|slot| is_freed(&slot.machine) && !has_booked_time(lot, slot))
         };
         self.open_bookings().filter(may_return).cloned().collect()
@@ -97,9 +100,8 @@ impl State {
         let station = self.stations().get(&slot.machine)?;
         let time = booked_time(lot, slot);
 
-        // The buyer of a lost slot needs time to come after all.
-        let notice_s = if lot.steps[0].place.is_none() { self.policy.lead_s } else { 0 };
-        if time.start < busy_until(station).max(self.now + notice_s) {
+        // The buyer needs time to come after all.
+        if time.start < busy_until(station).max(self.now + self.policy.lead_s) {
             return None;
         }
 

@@ -107,7 +107,7 @@ impl State {
         }
     }
 
-    /// Completes a slot whose time is over. One that was lost and not used, or that never reached its plant, is cancelled free.
+    /// Completes a slot whose time is over. One that returned and was not used, was lost, or never reached its plant is cancelled free.
     pub(super) fn close_slot(&mut self, operator: &Caller, id: BookingId) -> Result<(), Refusal> {
         let lot = self.booking(&id)?.clone();
         match &lot.steps[0].place {
@@ -192,7 +192,7 @@ impl State {
             ),
             _ if has_returned(was, lot, slot) => msg!(
                 "event-slot-returned",
-                "The machine is free again, so the slot is back at {start}, until {end}",
+                "The machine is free again, so the slot is back at {start}, until {end}; it is charged only if the plant reports the handover",
                 start,
                 end
             ),

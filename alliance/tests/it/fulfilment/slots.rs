@@ -1,8 +1,10 @@
 //! Booking by the hour. Mill `h` of member `a` costs 360 CNY an hour, and 90 CNY for its half-hour changeover.
 
 use super::shop::*;
+use millpool_alliance::Window;
 use millpool_alliance::documents::Extension;
 use millpool_alliance::fulfilment::slot::ExtendSlot;
+use millpool_alliance::planning::{Blocking, Planning};
 use millpool_alliance::registry::{Machine, MachineClass, Policy};
 
 const START: i64 = MONDAY + DAY;
@@ -277,15 +279,44 @@ fn it_returns_to_its_time_when_the_machine_is_back() {
 }
 
 #[test]
-fn a_lost_slot_that_returns_is_free_unless_it_is_used() {
-    both(|shop| {
-        behind_a_breakdown(shop, START + 4 * HOUR);
-        by_hand(shop, START - 3 * HOUR, Happening::Up).unwrap();
-        assert_eq!(shop.alliance.state.cancellation_fee_fen(&shop.id), 0);
+fn a_slot_that_returns_is_free_unless_it_is_used() {
+    for expected_until in [START - HALF, START + 4 * HOUR] {
+        both(|shop| {
+            behind_a_breakdown(shop, expected_until);
+            by_hand(shop, START - 3 * HOUR, Happening::Up).unwrap();
+            assert_eq!(shop.alliance.state.cancellation_fee_fen(&shop.id), 0);
 
-        let before = shop.fen(["bo"]);
-        shop.until(END);
-        assert_eq!((shop.alliance.booking(&shop.id).status, shop.fen(["bo"])), (Status::Cancelled, before));
+            let before = shop.fen(["bo"]);
+            shop.until(END);
+            assert_eq!(
+                (shop.alliance.booking(&shop.id).status, shop.fen(["bo"])),
+                (Status::Cancelled, before)
+            );
+        });
+    }
+}
+
+#[test]
+fn it_does_not_return_to_time_that_the_plant_took_back() {
+    both(|shop| {
+        let earlier = job(shop, START - 4 * HOUR);
+        hire(shop, slot(START)).unwrap();
+        for unblock in [false, true] {
+            let blocking = Blocking {
+                machines: [machine_id("h")].into(),
+                windows: vec![Window::new(START, END)],
+                reason: String::new(),
+                unblock,
+                accept_disturbance: true,
+            };
+            shop.run("a", Command::Planning(Box::new(Planning::Block(blocking)))).unwrap();
+        }
+
+        by_hand(shop, START - 4 * HOUR, started(&earlier, 0)).unwrap();
+        by_hand(shop, START - 4 * HOUR + HALF, down(START - 2 * HOUR)).unwrap();
+        by_hand(shop, START - 3 * HOUR, Happening::Up).unwrap();
+
+        assert_eq!(held(shop), None);
     });
 }
 
