@@ -11,7 +11,6 @@
 //! | [`pool`] | The solver's model of the state, which it reads through `view` |
 //! | `search` | The one search for lots, moves and overtime |
 //! | `orders`, [`list`] | Quotes, bookings, amendments, remakes and order lists, which call the search |
-//! | `prices` | What planning counts for waiting, load and lateness |
 //! | [`repair`] | Rescheduling after delays and breakdowns |
 //! | [`optimise`], `own` | Better plans for open pool work, and for members' own orders |
 //! | `cost` | What a change to the plan costs |

@@ -60,8 +60,13 @@ pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explan
         Question::Booking(booking) => state.lots(&booking.id),
         Question::Order(_) => Vec::new(),
     };
-    if let Some(reason) = missing_report(state, &lots) {
-        return Ok(Explanation { reasons: vec![reason.into_sentence()], ..explanation });
+    if let Some(reason) = missing_report(state.now(), &lots) {
+        explanation.reasons.push(reason.into_sentence());
+
+        // Its plan then explains nothing, and no other place would help.
+        if has_working_machines(state, &lots) {
+            return Ok(explanation);
+        }
     }
 
     let (order, booking) =
@@ -113,16 +118,16 @@ pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explan
     Ok(explanation)
 }
 
-/// The report that a booking is overdue for. Its plan then explains nothing, and no other place would help.
-/// None if it has lost a place, or one of its machines is down.
-fn missing_report(state: View<'_>, lots: &[Arc<Booking>]) -> Option<Message> {
-    let now = state.now();
+/// Whether every open step has a place on a machine that is up.
+fn has_working_machines(state: View<'_>, lots: &[Arc<Booking>]) -> bool {
     let is_up = |place: &Place| state.stations().get(&place.machine).is_some_and(|it| it.down.is_none());
     let mut steps = lots.iter().filter(|lot| lot.is_open()).flat_map(|lot| &lot.steps);
-    if !steps.all(|step| step.is_finished() || step.place.as_ref().is_some_and(is_up)) {
-        return None;
-    }
 
+    steps.all(|step| step.is_finished() || step.place.as_ref().is_some_and(is_up))
+}
+
+/// The report that a booking is overdue for.
+fn missing_report(now: i64, lots: &[Arc<Booking>]) -> Option<Message> {
     if lots.iter().any(|lot| lot.is_unbegun(now)) {
         return Some(msg!(
             "explain-start-unreported",
@@ -130,7 +135,7 @@ fn missing_report(state: View<'_>, lots: &[Arc<Booking>]) -> Option<Message> {
         ));
     }
 
-    let should_be_done = |lot: &&Arc<Booking>| lot.completes_at().is_some_and(|end| end <= now);
+    let should_be_done = |lot: &&Arc<Booking>| lot.completes_at().is_none_or(|end| end <= now);
     let lot = lots.iter().filter(should_be_done).find(|lot| lot.is_overdue(now))?;
     Some(msg!(
         "explain-finish-unreported",
@@ -179,15 +184,21 @@ fn status(state: View<'_>, booking: &Booking, reasons: &mut Vec<Message>) -> Opt
         ));
     }
     let completes_at = booking.completes_at()?;
-    let late = booking.lateness_s().unwrap_or(0);
-    reasons.push(match late {
-        0 => msg!(
+    let is_outdated = booking.is_unbegun(state.now()) || booking.is_open() && completes_at <= state.now();
+    match booking.lateness_s().unwrap_or(0) {
+        0 if is_outdated => {}
+        0 => reasons.push(msg!(
             "explain-before-promise",
             "it completes {early} before its promise",
             early = duration(booking.promise.by - completes_at)
-        ),
-        _ => msg!("explain-after-promise", "it completes {late} after its promise", late = duration(late)),
-    });
+        )),
+        late => reasons.push(msg!(
+            "explain-after-promise",
+            "it completes {late} after its promise",
+            late = duration(late)
+        )),
+    }
+
     let waits: Vec<(usize, i64)> = waits(state, booking);
     if let Some((k, wait)) = waits.iter().max_by_key(|(_, wait)| *wait).filter(|(_, wait)| *wait > 0) {
         reasons.push(msg!(

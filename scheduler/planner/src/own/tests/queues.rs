@@ -301,6 +301,28 @@ fn an_earlier_start_binds_nobody_and_is_not_moved_forth_and_back() {
 }
 
 #[test]
+fn a_lapsed_step_returns_to_its_agreed_start_after_a_breakdown() {
+    let mut alliance = floor();
+    let id = lot(&mut alliance, 2, 50, 200);
+    let lapsed = &mut LapsedOffers::default();
+    receive(&mut alliance, id);
+    settle(&mut alliance);
+    alliance.tick(hour(1));
+    settle_remembering(&mut alliance, lapsed);
+
+    // The second mill must not stand in.
+    for machine in ["m2", "m1"] {
+        alliance.happens(machine, down(hour(74)));
+    }
+    settle_remembering(&mut alliance, lapsed);
+    assert!(on_m1(&alliance, id).0 >= 74 * 60);
+
+    alliance.happens("m1", Happening::Up);
+    settle_remembering(&mut alliance, lapsed);
+    assert_eq!(on_m1(&alliance, id).0, 50 * 60);
+}
+
+#[test]
 fn an_earlier_start_leaves_the_buyer_the_right_to_cancel() {
     for (now, may_cancel) in [(hour(0) + 10 * MINUTE, true), (hour(50) + 10 * MINUTE, false)] {
         let mut alliance = floor();
@@ -358,6 +380,24 @@ fn overdue_work_is_expected_from_now_on_and_has_one_reason() {
     let why = explain(&alliance.state, &pool, &Question::Booking(overdue)).unwrap();
     assert_eq!((why.reasons.len(), why.relaxations.len()), (1, 0));
     assert!(why.reasons[0].contains("no plant has reported its start"));
+}
+
+#[test]
+fn a_later_machine_that_is_down_does_not_make_overdue_work_early() {
+    let mut alliance = floor();
+    let milling = operation(MachineClass::Mill, "a", 60);
+    let order = Order { due: hour(200), ..order(vec![milling.clone(), milling]) };
+    let places = [("m1", hour(4)), ("m2", hour(50))];
+    let id = alliance.try_book_on(order, terms(Objective::Cheapest), &places, 0).unwrap();
+    alliance.tick(hour(24));
+    alliance.happens("m2", down(hour(25)));
+
+    let overdue = alliance.state.bookings().get(&id).unwrap().clone();
+    let pool = Pool::build(&alliance.state, alliance.now);
+    let why = explain(&alliance.state, &pool, &Question::Booking(overdue)).unwrap();
+
+    assert!(why.reasons[0].contains("no plant has reported its start"));
+    assert!(why.reasons.iter().all(|reason| !reason.contains("before its promise")));
 }
 
 #[test]

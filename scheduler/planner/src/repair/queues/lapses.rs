@@ -17,27 +17,35 @@ const OFFER_S: i64 = 1800;
 #[derive(Clone, Debug, Default)]
 pub struct LapsedOffers(BTreeMap<(BookingId, usize), Lapse>);
 
-/// The circumstances in which an offer lapsed. When they change, it can be made again.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 struct Lapse {
+    /// The plant has declined only the time before this.
+    agreed_start: i64,
+    circumstances: Circumstances,
+}
+
+/// When these change, an offer can be made again.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Circumstances {
     machine: MachineId,
     had_pieces: bool,
 }
 
-impl Lapse {
+impl Circumstances {
     /// None unless the operation is planned.
-    fn of(state: View<'_>, lot: &Booking, operation: usize) -> Option<Lapse> {
+    fn of(state: View<'_>, lot: &Booking, operation: usize) -> Option<Circumstances> {
         let step = lot.steps.get(operation).filter(|step| step.is_planned() && lot.is_open())?;
         let machine = step.place.as_ref()?.machine.clone();
 
-        Some(Lapse { machine, had_pieces: state.is_ready(lot, operation as u32) })
+        Some(Circumstances { machine, had_pieces: state.is_ready(lot, operation as u32) })
     }
 }
 
 impl LapsedOffers {
     fn forget_outdated(&mut self, state: View<'_>) {
         self.0.retain(|(id, operation), lapse| {
-            state.bookings().get(id).and_then(|lot| Lapse::of(state, lot, *operation)).as_ref() == Some(lapse)
+            let present = state.bookings().get(id).and_then(|lot| Circumstances::of(state, lot, *operation));
+            present.as_ref() == Some(&lapse.circumstances)
         });
     }
 }
@@ -69,7 +77,7 @@ fn has_lapsed(state: View<'_>, lot: &Booking, operation: usize, place: Window) -
 }
 
 impl Queues<'_> {
-    /// Returns the steps whose offers lapse on some machines, and keeps all that have lapsed from advancing.
+    /// Returns the steps whose offers lapse on some machines, and keeps all that have lapsed out of the declined time.
     pub(super) fn move_lapsed_steps(&mut self, machines: &[usize], lapsed: &mut LapsedOffers) {
         lapsed.forget_outdated(self.state);
         for &machine in machines {
@@ -78,11 +86,12 @@ impl Queues<'_> {
             }
         }
 
-        for step in &mut self.steps {
-            if let Work::Pool { lot, operation } = step.work
-                && lapsed.0.contains_key(&(lot.id, operation))
+        for step in 0..self.steps.len() {
+            if let Work::Pool { lot, operation } = self.steps[step].work
+                && let Some(lapse) = lapsed.0.get(&(lot.id, operation))
             {
-                step.floor = step.start().max(self.from).into();
+                let declined_until = lapse.agreed_start.min(self.steps[step].start());
+                self.steps[step].floor = self.floor(step).max(declined_until).into();
             }
         }
     }
@@ -91,10 +100,12 @@ impl Queues<'_> {
         let Work::Pool { lot, operation } = self.steps[step].work else { return None };
         let place =
             self.steps[step].place.filter(|place| has_lapsed(self.state, lot, operation, place.window))?;
-        lapsed.0.insert((lot.id, operation), Lapse::of(self.state, lot, operation)?);
+        let agreed_start = self.state.agreed_start(lot, operation as u32)?;
+        let circumstances = Circumstances::of(self.state, lot, operation)?;
+        lapsed.0.insert((lot.id, operation), Lapse { agreed_start, circumstances });
 
         // If other work has taken its old place and it cannot wait longer, it stays near the clock.
-        let agreed = Place { earliest: self.state.agreed_start(lot, operation as u32), ..place };
+        let agreed = Place { earliest: Some(agreed_start), ..place };
         self.take_best_turn(step, agreed).or_else(|| self.take_best_turn(step, place))
     }
 
