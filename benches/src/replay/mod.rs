@@ -8,7 +8,7 @@
 //! - [`promises`]: the replay with wrong times, which [`reality`] draws from [`time_errors`]. [`machine_shop`] reads real ones.
 //! - [`running`]: the reports on an operation with a wrong time. [`work`]: its real end. [`numeric`]: quantiles and roots.
 //! - [`guesses`]: the ends that plants name. [`shipping`]: material and workpieces on the road.
-//! - [`due_dates`]: when buyers want their parts. [`moves`]: how often the plan changes.
+//! - [`due_dates`]: when buyers want their parts. [`moves`] and [`turns`]: how often the plan changes.
 //! - [`own_jobs`]: the plants' own work at short notice. [`own_planning`] enters it, and [`own_floor`] makes it.
 
 mod bound;
@@ -30,6 +30,7 @@ mod shipping;
 mod simulation;
 mod summary;
 mod time_errors;
+mod turns;
 mod work;
 
 use crate::args::Args;

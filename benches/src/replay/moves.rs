@@ -1,5 +1,6 @@
-//! How often a plant or a buyer is told that an operation has moved.
+//! How often an operation moves in the plan.
 
+use super::turns::Turns;
 use millpool_alliance::{BookingId, Place, State};
 use std::collections::BTreeMap;
 
@@ -12,12 +13,15 @@ pub(super) struct Moves {
     announced: BTreeMap<(BookingId, usize), Place>,
     by_lot: BTreeMap<BookingId, i64>,
     seen_revision: u64,
+    /// The moves that are more than a drift.
+    pub(super) turns: Turns,
 }
 
 impl Moves {
     /// Counts the moves since the last call. Losing a place is not one, but getting another is.
     pub(super) fn observe(&mut self, state: &State) {
         let seen_revision = std::mem::replace(&mut self.seen_revision, state.revision());
+        self.turns.observe(state);
 
         for lot in state.open_bookings().filter(|lot| lot.revision > seen_revision) {
             for (operation, step) in lot.steps.iter().enumerate().filter(|(_, step)| step.is_planned()) {

@@ -39,6 +39,8 @@ pub(super) struct Totals {
     changed_plant: i64,
     /// Changes of an operation's machine, or of its start by half an hour or more.
     moves: i64,
+    /// Changes of an operation's machine, or of its position among that machine's pool work.
+    new_turns: i64,
     /// Orders that ended in several lots.
     split: i64,
     promised_lead_s: i64,
@@ -208,6 +210,7 @@ impl Totals {
             self.lots += 1;
             self.operations += lot.steps.len() as i64;
             self.moves += simulation.moves.of(lot.id);
+            self.new_turns += simulation.moves.turns.of(lot.id);
             self.changed_plant +=
                 simulation.changed_plant.range((lot.id, 0)..(lot.id, u32::MAX)).count() as i64;
             self.lots_completed += i64::from(lot.status == Status::Completed);
@@ -257,6 +260,11 @@ impl Totals {
         (self.operations > 0).then(|| self.moves as f64 / self.operations as f64)
     }
 
+    /// The same without drifts.
+    fn new_turns_each(&self) -> Option<f64> {
+        (self.operations > 0).then(|| self.new_turns as f64 / self.operations as f64)
+    }
+
     /// The counts of late own orders and missed promises, by their main causes.
     pub(super) fn causes(&self) -> String {
         format!("late own orders {:?}; missed promises {:?}", self.own_late_by_cause, self.missed_by_cause)
@@ -282,7 +290,7 @@ impl Totals {
     }
 
     /// The table's columns.
-    pub(super) fn columns(&self) -> [(&'static str, Option<f64>); 27] {
+    pub(super) fn columns(&self) -> [(&'static str, Option<f64>); 28] {
         let corrections = &self.correction_permille_by_seed;
         let correction =
             (!corrections.is_empty()).then(|| corrections.iter().sum::<f64>() / corrections.len() as f64);
@@ -314,6 +322,7 @@ impl Totals {
             ("kept SE", standard_error(&self.kept_by_seed).filter(|_| self.accepted > 0)),
             ("own SE", standard_error(&self.own_on_time_by_seed)),
             ("cost SE", standard_error(&self.cost_by_seed).filter(|_| self.accepted > 0)),
+            ("new turns", self.new_turns_each()),
         ]
     }
 }
