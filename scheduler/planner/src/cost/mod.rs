@@ -1,12 +1,14 @@
 //! The cost of a change to the plan. Operators only propose moves, and [`added_fen`] decides.
 //!
-//! It counts money, the risk to promises and to own due dates, lateness, waiting, and the change
-//! itself. Searches that try many places estimate it with the same `prices` and `penalty`.
+//! It counts money, the risk to promises and to own due dates, lateness, waiting, load and the
+//! change itself. Searches that try many places estimate it with the same `prices` and `penalty`.
 
+mod load;
 mod own_orders;
 mod penalty;
 pub(crate) mod prices;
 
+pub(crate) use load::load_fen;
 pub(crate) use own_orders::with_open_steps;
 pub(crate) use penalty::DueDatePenalty;
 
@@ -41,7 +43,7 @@ pub(crate) fn added_fen(trial: Trial<'_>) -> i64 {
     let own_fen = own_orders::added_fen(before, after, &changes.machines);
     let moved_fen = moves.iter().filter(|it| is_noticed(before, it)).count() as i64 * MOVE_FEN;
 
-    money_fen + dates_fen + own_fen + moved_fen + plant_changes_fen(before, moves)
+    money_fen + dates_fen + own_fen + load::added_fen(trial) + moved_fen + plant_changes_fen(before, moves)
 }
 
 /// What a loss of confidence below the service level counts.

@@ -3,7 +3,7 @@
 /// An hour by which an order is finished later.
 pub(crate) const WAIT_FEN_PER_HOUR: i64 = 500;
 /// An hour of work on a machine that is fully loaded.
-pub(crate) const LOAD_FEN_PER_HOUR: i64 = 10_000;
+pub(crate) const LOAD_FEN_PER_HOUR: i64 = 20_000;
 /// An hour in which a machine stands idle although work is ready.
 pub(crate) const IDLE_FEN_PER_HOUR: i64 = 10_000;
 /// A broken promise.

@@ -6,21 +6,16 @@
 
 use super::option::PlacementOption;
 use super::request::{Context, PlacedLot};
-use crate::cost::prices::LOAD_FEN_PER_HOUR;
-use crate::cost::wait_fen;
+use crate::cost::{load_fen, wait_fen};
 use crate::pool::{Pool, reserve};
 use crate::view::View;
-use millpool_alliance::line::{Occupation, Station};
 use millpool_alliance::{MachineId, Window};
 use millpool_solver::{self as solver, Job, Placement};
 
-const HOUR_S: i64 = 3600;
 /// The most that the buyer pays above the lowest price that is on time.
-const PREMIUM_MAX_PERCENT: i64 = 20;
-/// A machine's load is that of this period from now.
-const LOAD_PERIOD_S: i64 = 48 * HOUR_S;
+const PREMIUM_MAX_PERCENT: i64 = 35;
 /// Most placements that get a forecast.
-const FORECASTS_MAX: usize = 3;
+const FORECASTS_MAX: usize = 6;
 
 /// An option that is on time, and better than the `cheapest` once waiting and load are counted.
 /// None if the cheapest machines have no other work, because there is then no queue to avoid.
@@ -70,10 +65,15 @@ fn placement_fen(Context { state, pool, .. }: Context<'_>, placement: &Placement
 }
 
 fn option_fen(state: View<'_>, option: &PlacementOption) -> i64 {
+    option.price_fen() + queue_fen(state, option)
+}
+
+/// What an option's waiting and load count.
+pub(super) fn queue_fen(state: View<'_>, option: &PlacementOption) -> i64 {
     let places = option.candidate.seats.iter().zip(&option.candidate.ends);
     let load = places.map(|((machine, start), end)| load_fen(state, machine, Window::new(*start, *end)));
 
-    option.price_fen() + wait_fen(state, option.candidate.completes_at) + load.sum::<i64>()
+    wait_fen(state, option.candidate.completes_at) + load.sum::<i64>()
 }
 
 fn has_open_work(state: View<'_>, machine: &MachineId) -> bool {
@@ -81,25 +81,4 @@ fn has_open_work(state: View<'_>, machine: &MachineId) -> bool {
     let has_pool_work = station.line.last().is_some_and(|work| work.end > state.now());
 
     has_pool_work || state.own_line(station).is_some_and(|line| !line.is_empty())
-}
-
-/// The hours of work in a place, priced by the share of its machine's time that is taken.
-fn load_fen(state: View<'_>, machine: &MachineId, place: Window) -> i64 {
-    let Some(station) = state.stations().get(machine) else { return 0 };
-    let period = Window::new(state.now(), state.now() + LOAD_PERIOD_S);
-    let open_s = station.open.work_between(period.start, period.end).max(HOUR_S);
-
-    let full_fen = station.open.work_between(place.start, place.end) * LOAD_FEN_PER_HOUR / HOUR_S;
-    full_fen * taken_s(state, station, period).min(open_s) / open_s
-}
-
-/// The lent time in a period that pool work and own work take.
-fn taken_s(state: View<'_>, station: &Station, period: Window) -> i64 {
-    let own = state.own_line(station).into_iter().flat_map(|line| line.iter().map(|held| held.planned));
-    let places = station.line.iter().map(Occupation::window).chain(own);
-
-    places
-        .filter(|place| place.overlaps(&period))
-        .map(|place| station.open.work_between(place.start.max(period.start), place.end.min(period.end)))
-        .sum()
 }

@@ -55,7 +55,8 @@ fn options_of(context: Context<'_>, order: &Order) -> Result<Vec<PlacementOption
     }
 
     // Reserves vary with the place, so a booking also weighs the options that a quote would show.
-    let may_differ = state.service_level_bp().is_some() && !(is_best_known && plain.is_on_time());
+    // So does a late one, for which a cheaper place may be worth the wait.
+    let may_differ = !plain.is_on_time() || state.service_level_bp().is_some() && !is_best_known;
     if may_differ && !request.lists_options && !front::is_long(order) {
         plain.add_front();
     }

@@ -1,11 +1,13 @@
-//! The one ranking of options: by the promise, and then by the whole price.
+//! The one ranking of options: those that are on time first, and then by price and lateness.
 
+use super::balance;
 use super::option::PlacementOption;
 use super::request::{Context, PlacementRequest};
+use crate::cost::prices::MOVE_FEN;
 use crate::pool::preference;
 use crate::view::View;
-use millpool_alliance::Objective;
 use millpool_alliance::forecast::Forecast;
+use millpool_alliance::{Objective, TICK_S};
 
 /// Confidence counts in steps of this size, so that nobody pays for a negligible gain, basis points.
 const SHORTFALL_STEP_BP: u32 = 500;
@@ -20,7 +22,7 @@ pub(super) struct Rank {
     /// The confidence that it lacks where a deadline or a standing promise cuts its reserve, in steps.
     confidence_shortfall: u32,
     is_late: bool,
-    /// Its promise, if it is late or the fastest is wanted.
+    /// Its promise if the fastest is wanted. Otherwise, if it is late, what that counts.
     soon: i64,
     grams: i64,
     /// Its whole price, with the weight against plants that are not preferred.
@@ -107,7 +109,8 @@ impl PlacementRequest<'_> {
             _ if !is_late => 0,
             // The buyer has named the later date that it accepts.
             _ if self.terms.promised_by.is_some() => i64::from(planned_at > self.order.due),
-            _ => promise + option.handicap_s(),
+            _ if self.displaced.is_some() => promise + option.handicap_s(),
+            _ => self.late_fen(state, option, promise),
         };
 
         Rank {
@@ -128,6 +131,16 @@ impl PlacementRequest<'_> {
             safe_at,
             planned_at,
         }
+    }
+
+    /// The price of a late option, with its lateness at the policy's price and what it costs others.
+    fn late_fen(&self, state: View<'_>, option: &PlacementOption, promise: i64) -> i64 {
+        let late_s = promise + option.handicap_s() - self.wanted_by;
+        let tardiness_fen = late_s * state.policy().tardiness_fen_per_minute / TICK_S;
+        let moves_fen = option.layout.moves.len() as i64 * MOVE_FEN;
+        let queue_fen = if self.is_balanced { balance::queue_fen(state, option) } else { 0 };
+
+        self.weighed_fen(state, option) + tardiness_fen + moves_fen + queue_fen
     }
 
     fn excess_fen(&self, option: &PlacementOption, is_late: bool) -> i64 {
