@@ -85,7 +85,8 @@ fn buyers_pay_only_what_they_accepted_and_rescues_stay_within_the_limit() {
             let late_s = alliance.booking(&id).lateness_s().unwrap_or(0).clamp(0, DAY);
             assert!(refund_fen <= due_fen * late_s / DAY + 1, "{seed} {id}");
             assert_eq!(premium_paid_by_buyer(&alliance, id), due_fen - refund_fen, "{seed} {id}");
-            assert!(due_fen <= state.agreed_overtime_fen(id) && rescue_fen <= 50_000, "{seed} {id}");
+            assert!(due_fen <= state.agreed_overtime_fen(id), "{seed} {id}: {:?}", state.overtime_of(id));
+            assert!(rescue_fen <= 50_000, "{seed} {id}: {:?}", state.overtime_of(id));
             (bought, rescues) = (bought + i32::from(due_fen > 0), rescues + i32::from(rescue_fen > 0));
         }
     }

@@ -28,8 +28,8 @@ fn machine_of(alliance: &Alliance, id: BookingId) -> String {
 }
 
 #[test]
-fn work_leaves_a_queue_for_at_most_a_fifth_more() {
-    for (days, yuan, machine) in [(4, 110, "free"), (4, 130, "cheap"), (0, 110, "cheap")] {
+fn work_leaves_a_queue_for_a_limited_premium() {
+    for (days, yuan, machine) in [(4, 110, "free"), (4, 130, "free"), (4, 160, "cheap"), (0, 110, "cheap")] {
         let mut alliance = beside_a_queue(days, yuan);
         let id = place_balanced(&mut alliance, &pieces(4, time(30, 17)));
 
