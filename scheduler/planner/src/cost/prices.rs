@@ -19,5 +19,9 @@ pub(crate) const UNDER_WAY_FACTOR: i64 = 6;
 pub(crate) const MOVE_FEN: i64 = 1_000;
 /// A smaller change of a start disturbs nobody.
 pub(crate) const MOVE_MIN_S: i64 = 1800;
+/// An operation that makes room for a new order, and so has less reserve.
+pub(crate) const EJECTION_FEN: i64 = 10_000;
+/// Each further lot of a new order, which is one more route that can be delayed.
+pub(crate) const SUB_LOT_FEN: i64 = 15_000;
 /// A lot without a place counts as if it were this late.
 pub(crate) const UNPLACED_S: i64 = 7 * 86_400;

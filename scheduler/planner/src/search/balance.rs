@@ -2,32 +2,46 @@
 //!
 //! A queue there leaves no room for the plant's own orders, which arrive at short notice. So a buyer
 //! who names no objective may pay more than the lowest price, if that gets the work done
-//! clearly sooner or on machines with less to do. Such a place never delays own work.
+//! clearly sooner, on machines with less to do, or with fewer sub-lots and moves.
 
 use super::option::PlacementOption;
 use super::request::{Context, PlacedLot};
+use crate::cost::prices::{EJECTION_FEN, SUB_LOT_FEN};
 use crate::cost::{load_fen, wait_fen};
 use crate::pool::{Pool, reserve};
 use crate::view::View;
 use millpool_alliance::{MachineId, Window};
 use millpool_solver::{self as solver, Job, Placement};
 
-/// The most that the buyer pays above the lowest price that is on time.
-const PREMIUM_MAX_PERCENT: i64 = 35;
+/// The most that the buyer pays above the price of its own best option.
+const PREMIUM_MAX_PERCENT: i64 = 50;
 /// Most placements that get a forecast.
 const FORECASTS_MAX: usize = 6;
 
-/// An option that is on time, and better than the `cheapest` once waiting and load are counted.
-/// None if the cheapest machines have no other work, because there is then no queue to avoid.
-pub(super) fn better_than(context: Context<'_>, cheapest: &PlacementOption) -> Option<PlacementOption> {
-    let Context { state, pool, request } = context;
-    if !cheapest.candidate.seats.iter().any(|(machine, _)| has_open_work(state, machine)) {
-        return None;
-    }
+/// Whether an option's machines have other work. Otherwise there is no queue to avoid.
+pub(super) fn meets_a_queue(state: View<'_>, option: &PlacementOption) -> bool {
+    option.candidate.seats.iter().any(|(machine, _)| has_open_work(state, machine))
+}
 
-    let most_fen = cheapest.price_fen() * (100 + PREMIUM_MAX_PERCENT) / 100;
+/// Whether an option is better for the pool than the buyer's `cheapest`, within the premium.
+pub(super) fn is_better(context: Context<'_>, option: &PlacementOption, cheapest: &PlacementOption) -> bool {
+    is_affordable(context, option, cheapest) && pool_fen(context, option) < pool_fen(context, cheapest)
+}
+
+fn is_affordable(context: Context<'_>, option: &PlacementOption, cheapest: &PlacementOption) -> bool {
+    context.rank(option).is_as_safe_as(&context.rank(cheapest))
+        && buyer_fen(context, option) <= buyer_fen(context, cheapest) + premium_max_fen(cheapest)
+}
+
+fn premium_max_fen(cheapest: &PlacementOption) -> i64 {
+    cheapest.price_fen() * PREMIUM_MAX_PERCENT / 100
+}
+
+/// The best option in free time that ends no later than the `cheapest`. It delays no own work.
+pub(super) fn in_free_time(context: Context<'_>, cheapest: &PlacementOption) -> Option<PlacementOption> {
+    let Context { state, pool, request } = context;
     let job = Job {
-        budget: Some(most_fen),
+        budget: Some(cheapest.price_fen() + premium_max_fen(cheapest)),
         deadline: Some(pool.work_by(request.order, cheapest.candidate.completes_at)),
         ..pool.order_job(state, request.order, request.terms).ok()?
     };
@@ -38,13 +52,9 @@ pub(super) fn better_than(context: Context<'_>, cheapest: &PlacementOption) -> O
     let mut placements = pool.around_own_work(request.order, search);
     placements.sort_by_cached_key(|placement| placement_fen(context, placement));
 
-    let is_allowed =
-        |option: &PlacementOption| context.rank(option).is_on_time() && option.price_fen() <= most_fen;
     let mut options =
         placements.iter().take(FORECASTS_MAX).filter_map(|placement| option_of(context, placement));
-    let best = options.find(is_allowed)?;
-
-    (option_fen(state, &best) < option_fen(state, cheapest)).then_some(best)
+    options.find(|option| is_affordable(context, option, cheapest))
 }
 
 fn option_of(context: Context<'_>, placement: &Placement) -> Option<PlacementOption> {
@@ -64,16 +74,22 @@ fn placement_fen(Context { state, pool, .. }: Context<'_>, placement: &Placement
     placement.charge + wait_fen(state, pool.second(placement.completion)) + load.sum::<i64>()
 }
 
-fn option_fen(state: View<'_>, option: &PlacementOption) -> i64 {
-    option.price_fen() + queue_fen(state, option)
+fn buyer_fen(Context { state, request, .. }: Context<'_>, option: &PlacementOption) -> i64 {
+    option.price_fen() + request.tardiness_fen(state, option)
 }
 
-/// What an option's waiting and load count.
-pub(super) fn queue_fen(state: View<'_>, option: &PlacementOption) -> i64 {
-    let places = option.candidate.seats.iter().zip(&option.candidate.ends);
-    let load = places.map(|((machine, start), end)| load_fen(state, machine, Window::new(*start, *end)));
+/// What an option counts for its buyer and for everybody else.
+pub(super) fn pool_fen(context: Context<'_>, option: &PlacementOption) -> i64 {
+    let PlacementOption { candidate, layout, .. } = option;
+    let places = candidate.seats.iter().zip(&candidate.ends);
+    let load =
+        places.map(|((machine, start), end)| load_fen(context.state, machine, Window::new(*start, *end)));
 
-    wait_fen(state, option.candidate.completes_at) + load.sum::<i64>()
+    let queue_fen = wait_fen(context.state, candidate.completes_at) + load.sum::<i64>();
+    let further_lots = layout.lots.len() as i64 - 1;
+    let disturbance_fen = further_lots * SUB_LOT_FEN + layout.moves.len() as i64 * EJECTION_FEN;
+
+    buyer_fen(context, option) + queue_fen + disturbance_fen
 }
 
 fn has_open_work(state: View<'_>, machine: &MachineId) -> bool {

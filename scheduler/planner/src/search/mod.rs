@@ -237,13 +237,24 @@ impl<'a> Search<'a> {
         admitted
     }
 
-    /// What an ordinary order without an objective gets in place of the `cheapest` option. A repeat
-    /// order stays with the plants that it prefers.
-    fn balanced(&self, cheapest: &PlacementOption) -> Option<PlacementOption> {
-        let request = self.context.request;
-        let applies = request.is_balanced && self.is_ordinary && request.order.preferred_plants().is_empty();
+    /// What an order without an objective gets in place of the first of the `admitted` options. A
+    /// repeat order stays with the plants that it prefers.
+    fn balanced(&self, admitted: &[PlacementOption]) -> Option<PlacementOption> {
+        let context @ Context { state, request, .. } = self.context;
+        let cheapest = admitted.first()?;
+        let leaves_choice = request.is_balanced && request.order.preferred_plants().is_empty();
+        if !leaves_choice || !balance::meets_a_queue(state, cheapest) {
+            return None;
+        }
 
-        if applies { balance::better_than(self.context, cheapest) } else { None }
+        // The search's other options may delay own work, which an ordinary order has no need to do.
+        let found = admitted.iter().chain(&self.options).filter(|_| !self.is_ordinary);
+        let in_free_time = balance::in_free_time(context, cheapest);
+
+        let mut better: Vec<&PlacementOption> = found.chain(&in_free_time).collect();
+        better.retain(|option| balance::is_better(context, option, cheapest));
+        better.sort_by_cached_key(|option| balance::pool_fen(context, option));
+        better.into_iter().find(|option| self.is_admitted(option)).cloned()
     }
 
     fn finish(mut self) -> Result<Found, Refusal> {
@@ -253,7 +264,7 @@ impl<'a> Search<'a> {
         };
 
         let is_cut_short = self.is_cut_short && self.context.rank(best).is_late();
-        let balanced = self.balanced(best);
+        let balanced = self.balanced(&options);
         let has_balanced = balanced.is_some();
         options.splice(..0, balanced);
 

@@ -1,9 +1,7 @@
 //! The one ranking of options: those that are on time first, and then by price and lateness.
 
-use super::balance;
 use super::option::PlacementOption;
 use super::request::{Context, PlacementRequest};
-use crate::cost::prices::MOVE_FEN;
 use crate::pool::preference;
 use crate::view::View;
 use millpool_alliance::forecast::Forecast;
@@ -42,6 +40,13 @@ impl Rank {
     /// Whether it cannot be promised by the wanted time.
     pub(super) fn is_late(&self) -> bool {
         self.is_late || self.missed_s > 0
+    }
+
+    /// Whether it meets the limits and the wanted time as well as another.
+    pub(super) fn is_as_safe_as(&self, other: &Rank) -> bool {
+        self.is_within_limits()
+            && self.confidence_shortfall <= other.confidence_shortfall
+            && self.is_late <= other.is_late
     }
 
     /// Whether it is promised by the wanted time, with its whole reserve.
@@ -104,13 +109,14 @@ impl PlacementRequest<'_> {
         let is_late = promise > self.wanted_by;
         let cut_at = if self.is_rescue() { Some(self.wanted_by) } else { self.limit() };
 
+        let fen = self.weighed_fen(state, option);
         let soon = match self.terms.objective {
             Objective::Fastest => option.weighed_promise(),
             _ if !is_late => 0,
             // The buyer has named the later date that it accepts.
             _ if self.terms.promised_by.is_some() => i64::from(planned_at > self.order.due),
             _ if self.displaced.is_some() => promise + option.handicap_s(),
-            _ => self.late_fen(state, option, promise),
+            _ => fen + self.tardiness_fen(state, option),
         };
 
         Rank {
@@ -124,7 +130,7 @@ impl PlacementRequest<'_> {
             } else {
                 0
             },
-            fen: self.weighed_fen(state, option),
+            fen,
             lots: option.layout.lots.len(),
             moves: option.layout.moves.len(),
             harm_bp: option.harm_bp,
@@ -133,14 +139,15 @@ impl PlacementRequest<'_> {
         }
     }
 
-    /// The price of a late option, with its lateness at the policy's price and what it costs others.
-    fn late_fen(&self, state: View<'_>, option: &PlacementOption, promise: i64) -> i64 {
-        let late_s = promise + option.handicap_s() - self.wanted_by;
-        let tardiness_fen = late_s * state.policy().tardiness_fen_per_minute / TICK_S;
-        let moves_fen = option.layout.moves.len() as i64 * MOVE_FEN;
-        let queue_fen = if self.is_balanced { balance::queue_fen(state, option) } else { 0 };
+    /// An option's time after the wanted date, at the policy's price.
+    pub(super) fn tardiness_fen(&self, state: View<'_>, option: &PlacementOption) -> i64 {
+        let promise = option.forecast.safe_at.min(self.limit().unwrap_or(i64::MAX));
+        if promise <= self.wanted_by {
+            return 0;
+        }
 
-        self.weighed_fen(state, option) + tardiness_fen + moves_fen + queue_fen
+        let late_s = promise + option.handicap_s() - self.wanted_by;
+        late_s * state.policy().tardiness_fen_per_minute / TICK_S
     }
 
     fn excess_fen(&self, option: &PlacementOption, is_late: bool) -> i64 {

@@ -4,6 +4,8 @@ use super::*;
 use millpool_alliance::command::Happening;
 use millpool_alliance::encoding::checksum;
 use millpool_alliance::line::Phase;
+use millpool_alliance::{MachineId, State};
+use std::collections::BTreeMap;
 
 const MACHINES: [&str; 3] = ["m1", "m2", "l1"];
 
@@ -28,7 +30,30 @@ fn work(alliance: &mut Alliance, machine: &str, overrun_s: i64) {
     }
 }
 
-fn play(seed: u64) -> Alliance {
+/// What others than the buyer bore of each evening when a repair bought it. If the work then misses
+/// the evening, they also bear the buyer's part, as they would without a repair.
+#[derive(Default)]
+struct Rescues(BTreeMap<(BookingId, MachineId, Window), i64>);
+
+impl Rescues {
+    fn repair(&mut self, alliance: &mut Alliance) {
+        repair_all(alliance);
+
+        for id in alliance.state.bookings().values().map(|lot| lot.id.whole()) {
+            for call in alliance.state.overtime_of(id).iter().filter(|call| call.is_rescue) {
+                self.0.entry((id, call.machine.clone(), call.window)).or_insert(call.fen - call.buyers_fen);
+            }
+        }
+    }
+
+    /// The sum for the evenings that the booking still has.
+    fn others_fen(&self, state: &State, id: BookingId) -> i64 {
+        let calls = state.overtime_of(id).iter().filter(|call| call.is_rescue);
+        calls.map(|call| self.0[&(id.whole(), call.machine.clone(), call.window)]).sum()
+    }
+}
+
+fn play(seed: u64, rescues: &mut Rescues) -> Alliance {
     let (mut alliance, mut count) = (shop(), 0_u64);
     let mut below = |limit: i64| {
         count += 1;
@@ -44,7 +69,7 @@ fn play(seed: u64) -> Alliance {
     for now in (time(0, 6)..time(4, 0)).step_by(1800) {
         alliance.tick(now);
         MACHINES.iter().for_each(|machine| work(&mut alliance, machine, (below(8) - 4) * HOUR));
-        repair_all(&mut alliance);
+        rescues.repair(&mut alliance);
         match below(40) {
             0..4 => {
                 let steps = [Lathe, Mill].into_iter().skip(below(2) as usize);
@@ -63,7 +88,7 @@ fn play(seed: u64) -> Alliance {
             6..10 => optimise(&mut alliance),
             _ => {}
         }
-        repair_all(&mut alliance);
+        rescues.repair(&mut alliance);
     }
     alliance
 }
@@ -72,12 +97,13 @@ fn play(seed: u64) -> Alliance {
 fn buyers_pay_only_what_they_accepted_and_rescues_stay_within_the_limit() {
     let (mut bought, mut rescues) = (0, 0);
     for seed in 0..32 {
-        let alliance = play(seed);
+        let mut spent = Rescues::default();
+        let alliance = play(seed, &mut spent);
         let state = &alliance.state;
         for id in state.bookings().values().map(|lot| lot.id) {
             let calls = state.overtime_of(id).iter();
-            let due_fen: i64 = calls.clone().filter(|it| it.is_settled).map(|it| it.charged_fen()).sum();
-            let rescue_fen: i64 = calls.filter(|it| it.is_rescue).map(|it| it.fen - it.buyers_fen).sum();
+            let due_fen: i64 = calls.filter(|it| it.is_settled).map(|it| it.charged_fen()).sum();
+            let rescue_fen = spent.others_fen(state, id);
 
             // These terms have no late credit, so this is what a delay has returned of the premium.
             let credit = state.ledger().bills().get(&id).and_then(|bill| bill.late_credit);

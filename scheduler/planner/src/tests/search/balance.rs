@@ -29,12 +29,41 @@ fn machine_of(alliance: &Alliance, id: BookingId) -> String {
 
 #[test]
 fn work_leaves_a_queue_for_a_limited_premium() {
-    for (days, yuan, machine) in [(4, 110, "free"), (4, 130, "free"), (4, 160, "cheap"), (0, 110, "cheap")] {
+    for (days, yuan, machine) in [(4, 110, "free"), (4, 140, "free"), (4, 200, "cheap"), (0, 110, "cheap")] {
         let mut alliance = beside_a_queue(days, yuan);
         let id = place_balanced(&mut alliance, &pieces(4, time(30, 17)));
 
         assert_eq!(machine_of(&alliance, id), machine, "{days} days, {yuan} CNY");
         assert_eq!(deal(&alliance, id).by, time(30, 17));
+    }
+}
+
+#[test]
+fn a_late_order_pays_for_time_at_the_policys_price() {
+    // The expensive mill opens five minutes or three days before the cheap one.
+    for (cheap_from, machine) in [(time(1, 8) + 300, "cheap"), (time(4, 8), "expensive")] {
+        let mut alliance = plants();
+        alliance.lend(rated("cheap", "ya-1", Mill, 100), &[(cheap_from, time(5, 17))]);
+        alliance.lend(rated("expensive", "ya-1", Mill, 300), &[(time(1, 8), time(5, 17))]);
+
+        let order = pieces(4, time(0, 17));
+        let unbalanced = place(&mut alliance, &order, Objective::Cheapest);
+        assert_eq!(machine_of(&alliance, unbalanced), machine);
+    }
+}
+
+#[test]
+fn a_late_order_leaves_a_queue_only_for_the_limited_premium() {
+    // Both mills can start on Monday, and the cheap one has work on all other days.
+    for (yuan, machine) in [(120, "free"), (300, "cheap")] {
+        let mut alliance = beside_a_queue(0, yuan);
+        for day in 1..5 {
+            let order = Order { release: time(day, 8), ..strict(pieces(8, time(day, 17))) };
+            alliance.try_book(order, &[("cheap", time(day, 8))]).unwrap();
+        }
+
+        let id = place_balanced(&mut alliance, &Order { machines_max: 1, ..pieces(4, time(0, 9)) });
+        assert_eq!(machine_of(&alliance, id), machine, "{yuan} CNY");
     }
 }
 

@@ -94,12 +94,13 @@ fn quote(alliance: &Alliance, order: &Order) -> Vec<PlacementOption> {
 fn the_pools_need_every_means() {
     let used = std::cell::RefCell::new(std::collections::BTreeSet::new());
     for_all(|alliance, order, _| {
-        let option = best(alliance, order);
-        used.borrow_mut().insert([
-            option.layout.lots.len() > 1,
-            !option.layout.moves.is_empty(),
-            !option.claims.is_empty(),
-        ]);
+        for option in quote(alliance, order) {
+            used.borrow_mut().insert([
+                option.layout.lots.len() > 1,
+                !option.layout.moves.is_empty(),
+                !option.claims.is_empty(),
+            ]);
+        }
     });
 
     let used = used.into_inner();
@@ -210,9 +211,11 @@ fn allowing_sub_lots_or_overtime_never_makes_the_best_option_worse() {
     for_all(|alliance, order, case| {
         let deal = |machines_max, overtime| {
             let order = Order { machines_max, ..order.clone() };
-            Deal::of(
-                &best_with(alliance, &order, AllowedMoves { overtime, ..AllowedMoves::of(&order) }).unwrap(),
-            )
+            let option = best_with(alliance, &order, AllowedMoves { overtime, ..AllowedMoves::of(&order) });
+            let Deal { by, fen } = Deal::of(&option.unwrap());
+
+            let late_minutes = (by - order.due) / 60;
+            (late_minutes > 0, fen + late_minutes * alliance.state.policy().tardiness_fen_per_minute)
         };
         let [neither, split, overtime, both] =
             [deal(1, false), deal(32, false), deal(1, true), deal(32, true)];
