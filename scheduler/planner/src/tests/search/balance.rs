@@ -54,11 +54,11 @@ fn a_late_order_pays_for_time_at_the_policys_price() {
 
 #[test]
 fn a_late_order_leaves_a_queue_only_for_the_limited_premium() {
-    // Both mills can start on Monday, and the cheap one has work on all other days.
+    // The cheap mill can start an hour after the free one, and has work on all other days.
     for (yuan, machine) in [(120, "free"), (300, "cheap")] {
         let mut alliance = beside_a_queue(0, yuan);
-        for day in 1..5 {
-            let order = Order { release: time(day, 8), ..strict(pieces(8, time(day, 17))) };
+        for (day, hours) in [(0, 1), (1, 8), (2, 8), (3, 8)] {
+            let order = Order { release: time(day, 8), ..strict(pieces(hours, time(day, 8 + hours))) };
             alliance.try_book(order, &[("cheap", time(day, 8))]).unwrap();
         }
 
