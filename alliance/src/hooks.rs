@@ -314,7 +314,7 @@ impl State {
         self.fees_of_exclusions(id)
     }
 
-    /// Whether a lot's new charges wait for a disagreement.
+    /// Whether a lot's new charges wait for a disagreement, or for its delivery.
     pub(crate) fn ask_withholds_charges(&self, lot: BookingId) -> bool {
         self.withholds_charges(lot)
     }

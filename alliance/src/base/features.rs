@@ -200,6 +200,14 @@ features! {
         SlotsReturn,
         /// A plant that accepts a job by its standing rule orders the material at once.
         RulesOrderMaterial,
+        /// A firm price binds at once, and whoever causes a loss pays for outlays and setups.
+        CausesPay,
+        /// A plant earns at most its agreed pay, and a counter raises the maximum only as needed.
+        SeparateAmounts,
+        /// An amendment moves a promise only as far as needed, and more work costs no fee.
+        ChangesKeepAgreement,
+        /// With delivery, parts are payable and a promise is decided when they are sent.
+        DeliveryDecides,
     }
 }
 

@@ -122,7 +122,7 @@ pub struct Job {
     pub has_overrun: bool,
     /// Agreed one-off costs.
     pub one_off_fen: i64,
-    /// The part of them that is posted.
+    /// The part of them that is posted. With price lines: the part that is owed although the job is under review.
     pub one_off_charged_fen: i64,
     /// First-article approval, if required.
     pub first_article: Option<FirstArticle>,

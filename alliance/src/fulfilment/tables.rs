@@ -4,6 +4,7 @@ use super::action::Todo;
 use super::company::{Alert, Company};
 use super::job::JobStage;
 use super::slot::HourlyMachine;
+use super::transfer::Cargo;
 use super::traveller::Traveller;
 use crate::base::declare::tables;
 use crate::base::encoding::checksum;
@@ -33,11 +34,15 @@ tables! {
         /// By the checksum of buyer and reference.
         references: Index<(u64, BookingId)>,
         finished_parts: Index<(u64, PlantId, BookingId)>,
+        /// The lots with parts that are ready to be sent to their buyer.
+        unsent: Index<BookingId>,
         content_bytes: Index<Account, usize>,
     }
     per_entry {
         /// The travellers that the present entry has edited.
         touched: BTreeSet<BookingId>,
+        /// Set only while the charges of a lost lot are being posted.
+        written_off: Option<BookingId>,
     }
 }
 
@@ -65,6 +70,11 @@ impl Tables {
             let finished = t.jobs.iter().filter(|job| job.stage == JobStage::Finished);
             finished.map(|job| (t.part, job.plant.clone(), t.booking)).collect()
         });
+        reindex(&mut self.unsent, versions, |t| {
+            let unsent = t.transfers.iter().filter(|leg| leg.cargo == Cargo::Parts && leg.sent_at == 0);
+            unsent.filter(|leg| leg.ready_at != 0).map(|leg| leg.lot).collect()
+        });
+
         let mut growth = BTreeMap::<&Account, isize>::new();
         for (version, sign) in versions.into_iter().zip([-1, 1]) {
             for event in version.into_iter().flat_map(|t| &t.timeline) {

@@ -10,6 +10,7 @@ use crate::orders::booking::Status;
 use crate::orders::lots::Whole;
 use crate::shopfloor::totals::Grain;
 use crate::state::{Optimisation, State};
+use std::collections::BTreeSet;
 
 /// How long members' hours are kept, days.
 pub const HOURS_KEEP_DAYS: i64 = 92;
@@ -56,7 +57,14 @@ impl State {
         let is_followed = |id: &BookingId| {
             id.lot() == 0 && (takes_new && id.number() > known || self.learning.promises.get(id).is_some())
         };
-        let changed: Vec<BookingId> = self.changes.bookings.keys().copied().filter(is_followed).collect();
+        let mut changed: BTreeSet<BookingId> =
+            self.changes.bookings.keys().copied().filter(is_followed).collect();
+        if self.has(Feature::DeliveryDecides) {
+            changed.extend(
+                self.touched_travellers().filter(|id| self.is_decided_by_delivery(*id)).filter(is_followed),
+            );
+        }
+
         for id in changed {
             let old = self.learning.promises.get(&id).copied();
             let Some(new) = self.judge_promise(id, old).filter(|new| old != Some(*new)) else { continue };
@@ -64,6 +72,14 @@ impl State {
             self.count_promise(new, 1);
             self.learning.promises.put(id, new);
         }
+    }
+
+    /// Whether a booking is made, and its delivery decides its promise.
+    fn is_decided_by_delivery(&self, id: BookingId) -> bool {
+        let lot = self.bookings().get(&id).filter(|lot| lot.status == Status::Completed);
+        lot.is_some_and(|lot| {
+            self.promises_arrival(&lot.order, Some(id)) && self.has(Feature::DeliveryDecides)
+        })
     }
 
     /// A promise as it stands. Cancelling or amending a late booking does not hide that, and a remake does not reopen it.
@@ -82,6 +98,10 @@ impl State {
                     .any(|was| was.status == Status::Confirmed && was.at_risk())
         };
         let decided_at = match whole.status() {
+            Status::Completed if self.is_decided_by_delivery(booking) => {
+                let is_sent = !lots.iter().any(|lot| self.awaits_dispatch(lot));
+                lots.iter().filter_map(|lot| self.arrived_at(lot)).max().filter(|_| is_sent)
+            }
             Status::Completed => {
                 whole.completes_at().map(|at| self.handed_over_at(&whole.first.order, Some(booking), at))
             }

@@ -126,6 +126,17 @@ impl LotBill {
         )
     }
 
+    /// The most that an operation earns: its own price, and what its member's earlier operations have
+    /// left of theirs. What others leave of the buyer's maximum is not the member's.
+    pub(super) fn agreed_pay_fen(&self, k: usize) -> i64 {
+        let member = |work: &Work| work.rates.as_ref().map(|rates| rates.owner.member.clone());
+        let own = self.works[..k].iter().filter(|work| member(work) == member(&self.works[k]));
+        let left_fen: i64 =
+            own.filter_map(|work| Some(work.machining.quoted_fen - work.machining.full_fen?)).sum();
+
+        self.works[k].machining.quoted_fen + left_fen.max(0)
+    }
+
     /// The part of `budget_fen` that is neither charged nor the share of an unfinished charge.
     pub(super) fn spare_fen(&self, budget_fen: i64) -> i64 {
         let quoted_fen = self.charges().map(|charge| charge.quoted_fen).sum();

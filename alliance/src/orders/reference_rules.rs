@@ -1,6 +1,7 @@
 //! Finding bookings by their buyers' references.
 
 use super::booking::{Booking, Status};
+use super::lots::Whole;
 use super::order::Order;
 use super::tables::reference_key;
 use crate::base::id::{BookingId, PrincipalId};
@@ -50,21 +51,32 @@ impl State {
 
     /// Refuses an order whose reference and line its buyer has booked.
     #[doc(hidden)]
-    pub fn check_unique_reference(
-        &self,
-        buyer: &PrincipalId,
-        OrderLine { reference, line }: &OrderLine,
-    ) -> Result<(), Refusal> {
+    pub fn check_unique_reference(&self, buyer: &PrincipalId, wanted: &OrderLine) -> Result<(), Refusal> {
+        let OrderLine { reference, line, .. } = wanted;
         let first = self.bookings_by_reference(reference).find(|lot| {
             lot.buyer == *buyer && lot.status != Status::Expired && line_of(&lot.order) == line.trim()
         });
         let Some(first) = first else { return Ok(()) };
 
-        let accepted = msg!(
-            "accepted-reference-unique",
-            "a reference that you have not booked; this one is booking {booking_id}",
-            booking_id = first.id
-        );
+        let booking_id = first.id;
+        let part = first.order.part_name().0;
+        let quantity = Whole::of(&self.lots(&first.id)).map_or(0, |whole| whole.quantity());
+        let accepted = if (part.trim(), quantity) == (wanted.part.trim(), wanted.quantity) {
+            msg!(
+                "accepted-reference-unique",
+                "a reference that you have not booked; this one is booking {booking_id}",
+                booking_id
+            )
+        } else {
+            msg!(
+                "accepted-reference-other-order",
+                "a reference that you have not booked; this one is booking {booking_id}, which is a different order \
+                 (part \"{part}\", quantity {quantity}); to book a further line, set order.details.line",
+                booking_id,
+                part,
+                quantity
+            )
+        };
         Err(Refusal::of_field(Reason::AlreadyExists, "order.reference", reference, accepted))
     }
 }
@@ -76,6 +88,22 @@ pub struct OrderLine {
     pub reference: String,
     /// The line of its details; may be empty.
     pub line: String,
+    /// What it orders, to tell a repeated request from another part with the same line.
+    pub part: String,
+    /// How many.
+    pub quantity: i64,
+}
+
+impl OrderLine {
+    /// The line that an order books.
+    pub fn of(order: &Order) -> OrderLine {
+        OrderLine {
+            reference: order.reference.clone(),
+            line: line_of(order).to_owned(),
+            part: order.part_name().0.to_owned(),
+            quantity: order.quantity,
+        }
+    }
 }
 
 fn line_of(order: &Order) -> &str {

@@ -89,6 +89,8 @@ text_details! {
     part "TEXT" => part, "part", 100;
     /// The part's revision [default for a repeat order: the highest]
     part_revision "TEXT" => part_revision, "part revision", 20;
+    /// The line of your purchase order, if its --reference has several
+    line "TEXT" => line, "line", 100;
     /// Who the plant should contact about the order
     contact "NAME" => contact_name, "contact", 100;
     /// The contact's phone number or email address

@@ -60,6 +60,8 @@ fn print(events: &[FeedEvent], translator: &Translator, output: &mut Output) -> 
             display::time(event.at_s / 60 * 60, &output.clock),
             event.booking_id.clone(),
             event.reference.clone(),
+            millpool_proto::own_line(&event.line).to_owned(),
+            event.part.clone(),
             findings::text(&event.summary, event.typed_summary.as_ref(), translator),
             event.text.clone(),
         ];

@@ -139,6 +139,8 @@ impl<'a> View<'a> {
         fn unsupplied(order: &Order, k: usize, plants: BTreeSet<&PlantId>) -> Refusal;
         fn supplied_from(order: &Order, plant: &PlantId, from: i64) -> i64;
         fn lot_supplied_from(lot: &Booking, plant: &PlantId, from: i64) -> i64;
+        fn outlay_fen(lot: &Booking, operation: u32) -> i64;
+        fn is_held_up_by_buyer(lot: &Booking) -> bool;
         fn stand_in_budget_fen(lot: &Booking) -> Option<i64>;
         fn sub_lots_max(lot: &Booking) -> i64;
         fn chosen_supplies(lot: &Booking) -> Supplies;

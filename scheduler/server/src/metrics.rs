@@ -308,7 +308,7 @@ pub fn gauges(core: &Core) {
         ("millpool_bookings", state.bookings().len()),
         ("millpool_bookings_open", state.open_bookings().count()),
         ("millpool_bookings_over", state.over_len()),
-        ("millpool_bookings_at_risk", state.open_bookings().filter(|b| b.is_in_doubt(now)).count()),
+        ("millpool_bookings_at_risk", state.awaited_lots().filter(|b| state.is_in_doubt(b, now)).count()),
         ("millpool_bookings_overdue", state.open_bookings().filter(|b| b.is_overdue(now)).count()),
         ("millpool_plants_silent", api::plants_silent(state, now)),
         ("millpool_operator_token_seconds", operator_s as usize),

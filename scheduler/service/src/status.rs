@@ -91,8 +91,10 @@ pub fn refused(refusal: &Refusal) -> Status {
         metadata.insert("confirmable".to_owned(), "true".to_owned());
     }
 
-    if let Some(Arg::Text(id)) = typed.arg("booking_id") {
-        metadata.insert("booking_id".to_owned(), id.clone());
+    for name in ["booking_id", "purchase_id"] {
+        if let Some(Arg::Text(id)) = typed.arg(name) {
+            metadata.insert(name.to_owned(), id.clone());
+        }
     }
 
     let mut details = ErrorDetails::with_error_info(refusal.reason.code(), DOMAIN, metadata);

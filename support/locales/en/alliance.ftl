@@ -117,6 +117,7 @@ accepted-unchanged-person = this person has changed meanwhile; try again
 accepted-request-id-not-refused = a request with this ID was refused; use a new ID
 accepted-request-id-has-booking = this request ID was already used for booking { $booking_id }; check that booking before you try again
 accepted-reference-unique = the reference { $value } is already booked as { $booking_id }
+accepted-reference-other-order = the reference { $value } is already booked as { $booking_id }, which is a different order (part "{ $part }", quantity { $quantity }); to book a further line, set order.details.line
 accepted-request-id-not-reused = this request ID was used for another request; use a new ID
 accepted-idempotency-bytes = your recent changes exceed { BYTES($large_bytes_max) }; try again in { DURATION($keep_s) }
 session-alliance-restored = the alliance was restored from a backup

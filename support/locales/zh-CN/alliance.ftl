@@ -117,6 +117,7 @@ accepted-unchanged-person = 该人员的信息刚被修改，请重试
 accepted-request-id-not-refused = 使用此请求编号的请求已被拒绝，请使用新的请求编号
 accepted-request-id-has-booking = 此请求编号已用于订单 { $booking_id }，请先查看该订单，避免重复提交
 accepted-reference-unique = 单号{ $value }已下单，见订单 { $booking_id }
+accepted-reference-other-order = 单号{ $value }已用于订单 { $booking_id }（零件“{ $part }”，数量 { $quantity }），与本次内容不同。如需在同一单号下再订一行，请填写行号 order.details.line
 accepted-request-id-not-reused = 此请求编号已用于其他内容，请使用新的请求编号
 accepted-idempotency-bytes = 近期提交的内容超过 { BYTES($large_bytes_max) }，请在 { DURATION($keep_s) } 后重试
 session-alliance-restored = 系统已从备份恢复

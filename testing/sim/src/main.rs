@@ -8,7 +8,7 @@
 //! | The command line and exit codes | [`args`], [`exit`] |
 //! | One seed, or a process for each of many | [`single`], [`many`] |
 //! | The simulated hosts | [`world`], [`node`], [`plant`], [`network`] |
-//! | Clients, and the responses that they got | [`buyer`], [`operator`], [`staff`], [`own`], [`history`] |
+//! | Clients, and the responses that they got | [`buyer`], [`operator`], [`staff`], [`purchaser`], [`own`], [`history`] |
 //! | Injected faults, duplicate messages and bugs | [`storm`], [`echo`], [`bug`] |
 //! | Checks | [`check`], [`prices`], [`quotes`], [`shown`], [`logging`] |
 
@@ -27,6 +27,7 @@ mod operator;
 mod own;
 mod plant;
 mod prices;
+mod purchaser;
 mod quotes;
 mod run;
 mod shown;

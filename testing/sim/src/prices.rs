@@ -3,7 +3,7 @@
 use millpool_alliance::agreement::LineKind;
 use millpool_alliance::lots::Whole;
 use millpool_alliance::registry::Role;
-use millpool_alliance::{Command, Entry, Outcome, State};
+use millpool_alliance::{Booking, Command, Entry, Outcome, State};
 use millpool_scheduler::wire;
 
 /// The rules that an entry has broken.
@@ -14,7 +14,8 @@ pub fn faults(before: &State, entry: &Entry, outcome: &Outcome, state: &State) -
     {
         let lots = state.lots(id);
         let Some(whole) = Whole::of(&lots) else { continue };
-        let faults = [other_maximum(state, whole), credit_on_supplies(state, whole)];
+        let faults =
+            [other_maximum(state, whole), credit_on_supplies(state, whole), repeated_line(state, whole)];
         found.extend(faults.into_iter().flatten().map(|fault| format!("{id} {fault}")));
     }
 
@@ -22,6 +23,15 @@ pub fn faults(before: &State, entry: &Entry, outcome: &Outcome, state: &State) -
         found.extend(other_preview(before, entry, state));
     }
     found
+}
+
+/// The purchaser books each of its purchase orders in two ways.
+fn repeated_line(state: &State, whole: Whole<'_>) -> Option<String> {
+    let Booking { buyer, order, .. } = whole.first;
+    let count = state.bookings_by_reference(&order.reference).filter(|other| other.buyer == *buyer).count();
+
+    (buyer.as_str() == crate::purchaser::BUYER && count > 1)
+        .then(|| format!("books {} again", order.reference))
 }
 
 fn other_maximum(state: &State, whole: Whole<'_>) -> Option<String> {

@@ -8,7 +8,7 @@ use crate::node::{self, Setting};
 use crate::plant::{self, PLANTS};
 use crate::storm::{self, Storm};
 use crate::world::{Cast, Shared, World, clock, name};
-use crate::{buyer, operator, own, staff};
+use crate::{buyer, operator, own, purchaser, staff};
 use millpool_alliance::Format;
 use millpool_scheduler::consensus::seed_this_thread;
 use rand::rngs::StdRng;
@@ -115,6 +115,7 @@ pub fn run(seed: u64, bug: Option<Bug>, tells: bool) -> Result<Summary, (Vec<Str
     // Three seeds in eight; the even one keeps the rules on through an upgrade.
     if matches!(seed % 8, 2 | 3 | 7) {
         sim.client("staff", staff::run(world.clone(), seed));
+        sim.client("purchaser", purchaser::run(world.clone(), seed));
     }
     // Own work comes with and without those rules, and through an upgrade.
     if matches!(seed % 8, 3..=5) {

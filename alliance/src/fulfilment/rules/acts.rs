@@ -189,15 +189,14 @@ impl State {
     ) -> Result<(), Refusal> {
         match (subject, act.action) {
             (Subject::Job(j), Action::DeclineJob) => {
-                let job = &t.jobs[j];
-                let is_free = job.stage < JobStage::Accepted || self.now < job.review_by;
-                self.give_up(t, j, if is_free { EndCause::Declined } else { EndCause::TakenBack });
+                let cause = if self.binds(&t.jobs[j]) { EndCause::TakenBack } else { EndCause::Declined };
+                self.give_up(t, j, cause);
                 t.jobs[j].acknowledge_by = 0;
             }
             (Subject::Job(j), Action::Counter) => {
                 self.counter(t, j, act)?;
                 self.note_counter(t, j);
-                if t.jobs[j].stage == JobStage::Accepted && self.now < t.jobs[j].review_by {
+                if t.jobs[j].stage == JobStage::Accepted && !self.binds(&t.jobs[j]) {
                     t.jobs[j].stage = JobStage::Offered;
                 }
             }

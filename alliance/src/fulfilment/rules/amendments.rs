@@ -1,5 +1,6 @@
 //! What an amendment or a cancellation means for jobs and for material that has left.
 
+use super::outlays::Leaving;
 use super::*;
 
 impl State {
@@ -50,6 +51,7 @@ impl State {
 
         self.edit_traveller(was.first.id, |state, t| {
             t.log(state.now, 0, msg!("event-amended", "The order was amended"));
+            state.keep_one_offs(t);
             was.lots.iter().for_each(|old| state.review_short_times(t, old));
             if !keeps_lots {
                 was.lots.iter().for_each(|old| state.reconcile_replaced_lot(t, old));
@@ -76,11 +78,15 @@ impl State {
     fn reconcile_replaced_lot(&mut self, t: &mut Traveller, old: &Booking) {
         let new = self.bookings().get(&old.id).cloned();
         let new = new.as_ref();
-        self.end_moved_jobs(
-            t,
-            new.map_or(&Booking { steps: Vec::new(), ..old.clone() }, |new| &**new),
-            Some(EndCause::Amended),
-        );
+        let dropped = Booking { steps: Vec::new(), ..old.clone() };
+        let replaced = new.map_or(&dropped, |new| &**new);
+        for j in 0..t.jobs.len() {
+            let job = &t.jobs[j];
+            if job.lot == old.id && job.is_current() && self.has_left(replaced, job) {
+                self.settle_outlay(t, j, old, Leaving::Amended);
+            }
+        }
+        self.end_moved_jobs(t, replaced, Some(EndCause::Amended));
 
         let is_same_work = new.is_some_and(|new| is_same_job(&old.order, &new.order));
         for job in t.jobs.iter_mut().filter(|job| job.lot == old.id && !is_same_work) {

@@ -196,6 +196,13 @@ impl State {
         self.counter(t, j, &act).ok()
     }
 
+    /// The part of a lot's maximum price that its plants do not need, as after a move to a cheaper one.
+    fn unused_maximum_fen(&self, lot: &Booking) -> i64 {
+        let gap_fen =
+            self.price_gap_fen(lot).filter(|_| self.has(Feature::SeparateAmounts) && !lot.is_remake);
+        gap_fen.map_or(0, |fen| (-fen).max(0))
+    }
+
     pub(super) fn approve_counter(&mut self, t: &mut Traveller, j: usize, act: &Act) -> Result<(), Refusal> {
         self.note_approval(t, j);
         let job = &mut t.jobs[j];
@@ -226,6 +233,7 @@ impl State {
             .collect();
         self.unschedule(id, &moved, DisturbanceKind::Overrun, &reason);
         let mut lot = Booking::clone(self.booking(&id)?);
+        let unused_fen = self.unused_maximum_fen(&lot);
         if let Some(fen_per_piece) = self.proposed_fen_per_piece(id, job.id) {
             self.fix_price(&mut lot, job, fen_per_piece, extra_fen - one_off_fen)?;
         }
@@ -243,7 +251,10 @@ impl State {
             });
             self.requote(id, times.operation, fen);
         }
+        let processing_fen = &mut lot.promise.price.processing_fen;
+        *processing_fen -= extra_fen.clamp(0, unused_fen.min(*processing_fen));
         self.put_booking(lot.clone());
+
         for k in times.iter().map(|times| times.operation) {
             let Some(place) = self.last_in_hand(&id, k) else { continue };
             let station = self.station(&place.machine)?;

@@ -1,5 +1,6 @@
 //! What jobs and transfers mean for a booking's price lines.
 
+use super::outlays::Leaving;
 use super::*;
 use crate::orders::agreement::{Line, LineKind};
 
@@ -85,23 +86,29 @@ impl State {
         is_made && t.route(lot.id).any(|leg| leg.sent_at != 0 && is_meant(leg))
     }
 
-    /// A plant buys a lot's blanks once it is bound to the job. It keeps them if it gives the buyer cause to cancel, and those
-    /// that replace a lost lot.
+    /// The blanks of a lot that its buyer must pay for if the lot is cancelled or amended away.
     pub(crate) fn bought_blanks(&self, lot: &Booking) -> i64 {
         let Some(job) = self.traveller(lot.id).and_then(|t| t.job_of(lot.id, 0)) else { return 0 };
         let was = self.bookings().was(&lot.id).map_or(lot, |was| was);
-        let gives_cause = job.counter.is_some()
-            || was.at_risk() && self.has_given_up(lot, &job.member)
-            || was.steps[0].is_unbegun(self.now);
+        let leaving = if lot.status == Status::Cancelled { Leaving::Cancelled } else { Leaving::Amended };
+
+        let is_buyers = match self.has_outlays(lot.id) {
+            true => self.who_pays_outlay(was, job, leaving).is_some_and(|payer| payer.is_buyer()),
+            false => !self.gave_cause_before_outlays(lot, was, job),
+        };
+        if is_buyers { self.ordered_blanks(lot, job) } else { 0 }
+    }
+
+    /// A plant buys a lot's blanks once its job binds. Those that replace lost pieces are its own cost.
+    pub(super) fn ordered_blanks(&self, lot: &Booking, job: &Job) -> i64 {
+        let was = self.bookings().was(&lot.id).map_or(lot, |was| was);
         let is_repeated = lot.is_remake
             || was.steps[0].is_planned() && was.steps.iter().any(|step| step.pieces_scrapped > 0);
-        if gives_cause || is_repeated || !self.applies(BookingRule::PaysBoughtBlanks, lot.id) {
+        if is_repeated || !self.applies(BookingRule::PaysBoughtBlanks, lot.id) {
             return 0;
         }
 
-        let is_bound =
-            job.stage > JobStage::Accepted || job.stage == JobStage::Accepted && self.now >= job.review_by;
-        if is_bound { lot.order.quantity } else { self.carried_blanks(job).unwrap_or(0) }
+        if self.binds(job) { lot.order.quantity } else { self.carried_blanks(job).unwrap_or(0) }
     }
 
     fn carried_blanks(&self, job: &Job) -> Option<i64> {

@@ -41,6 +41,12 @@ impl State {
             return self.apply_event(plant, &scrap, source);
         }
 
+        if let Happening::Scrapped { booking, operation, pieces_scrapped, .. } = event.what
+            && self.bookings().get(&booking).is_some_and(|lot| loses_all(lot, operation, pieces_scrapped))
+        {
+            self.post_undelivered(booking);
+        }
+
         self.dispatch_event(before, plant, event)?;
         self.count(before, event);
         self.record_count_source(event, source);
@@ -48,4 +54,8 @@ impl State {
         self.note_pool_occupant(before, event);
         Ok(())
     }
+}
+
+fn loses_all(lot: &Booking, operation: u32, pieces: u32) -> bool {
+    (operation as usize) < lot.steps.len() && i64::from(pieces) >= lot.pieces_at(operation)
 }

@@ -1,5 +1,6 @@
 //! Jobs: following the plan, offers, and giving work up.
 
+use super::outlays::Leaving;
 use super::*;
 use crate::orders::booking::Disturbance;
 use crate::orders::disturbance::{DisturbanceCause, is_blameless};
@@ -205,7 +206,12 @@ impl State {
             job.drawing_revision = revision;
         }
         let by = self.working_after(Some(&job.plant), self.now, self.fulfilment_rules().review_s);
-        (job.was_offered, job.offer_at, job.review_by) = (true, self.now, if is_owed { 0 } else { by });
+        job.review_by = match (is_owed, is_reviewed) {
+            (true, _) => 0,
+            (false, true) => by,
+            (false, false) => self.binds_from(job, by),
+        };
+        (job.was_offered, job.offer_at) = (true, self.now);
         job.stage = if is_reviewed { JobStage::Offered } else { JobStage::Accepted };
         let (id, plant) = (job.id, self.plant_name(&job.plant));
         let summary = match is_reviewed {
@@ -221,6 +227,9 @@ impl State {
         let job = &mut t.jobs[j];
         (job.stage, job.end_cause, job.counter, job.is_taken_back) =
             (JobStage::Ended, Some(cause), None, false);
+        if self.has_outlays(job.lot) && !matches!(cause, EndCause::Cancelled | EndCause::Amended) {
+            job.one_off_charged_fen = 0;
+        }
         if job.was_offered {
             job.acknowledge_by = self.now + i64::from(self.fulfilment_rules().timeline_keep_s);
         }
@@ -258,6 +267,11 @@ impl State {
 
     /// Ends a job that has not started, and frees its time. The planner then looks for another plant.
     pub(super) fn give_up(&mut self, t: &mut Traveller, j: usize, cause: EndCause) {
+        if let Some(lot) = self.bookings().get(&t.jobs[j].lot).filter(|_| cause == EndCause::Amended).cloned()
+        {
+            self.settle_outlay(t, j, &lot, Leaving::Amended);
+        }
+
         self.end_job(t, j, cause);
         t.jobs[j].bars_plant = cause != EndCause::Amended;
         let job = t.jobs[j].clone();
@@ -293,11 +307,9 @@ impl State {
         self.edit_traveller(id, |state, t| {
             for &k in operations {
                 let Some(j) = t.job_index(id, k).filter(|j| t.jobs[*j].first() == k) else { continue };
-                let job = &t.jobs[j];
-                let (subject, is_free) =
-                    (job.id, job.stage < JobStage::Accepted || state.now < job.review_by);
-                t.log(state.now, subject, reason.clone());
-                state.give_up(t, j, if is_free { EndCause::Disturbed } else { EndCause::TakenBack });
+                let cause = if state.binds(&t.jobs[j]) { EndCause::TakenBack } else { EndCause::Disturbed };
+                t.log(state.now, t.jobs[j].id, reason.clone());
+                state.give_up(t, j, cause);
                 t.jobs[j].bars_plant = false;
             }
         });

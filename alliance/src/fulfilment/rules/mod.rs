@@ -4,7 +4,6 @@
 mod access;
 mod acts;
 mod amendments;
-mod blame;
 mod companies;
 mod counters;
 mod delivery_notes;
@@ -17,7 +16,9 @@ mod inbox;
 mod invariants;
 mod jobs;
 mod legacy;
+mod liability;
 mod membership;
+mod outlays;
 mod pay;
 mod placement;
 mod plant_form;

@@ -47,6 +47,11 @@ impl State {
             .collect()
     }
 
+    /// The bookings whose travellers this entry has edited.
+    pub(crate) fn touched_travellers(&self) -> impl Iterator<Item = BookingId> {
+        self.fulfilment.touched.iter().copied()
+    }
+
     /// Has this entry follow some bookings, although their lots have not changed.
     pub(crate) fn touch_travellers(&mut self, bookings: &[BookingId]) {
         self.fulfilment.touched.extend(bookings);

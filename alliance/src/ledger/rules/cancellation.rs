@@ -1,6 +1,7 @@
 //! Fees for the time that a cancellation or an amendment frees, and their refund when the time is booked again.
 
 use super::items::item_of;
+use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::base::refusal::{Reason, Refusal};
 use crate::base::window::{Window, Windows};
@@ -9,6 +10,8 @@ use crate::command::Caller;
 use crate::ledger::terms::vat_fen;
 use crate::ledger::*;
 use crate::orders::booking::{Booking, Status};
+use crate::orders::lots::Whole;
+use crate::orders::order::Order;
 use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
@@ -117,11 +120,31 @@ impl State {
         self.freed_slots(caller, amended).iter().map(|slot| slot.left.gross_fen).sum()
     }
 
+    /// Whether an amendment asks for all of the booked work and more, no later, and of the same plants.
+    fn only_adds_work(&self, amended: &[Arc<Booking>]) -> bool {
+        let Some(new) = Whole::of(amended).map(|whole| whole.order()) else { return false };
+        let Some(old) = Whole::of(&self.lots(&amended[0].id)).map(|whole| whole.order()) else {
+            return false;
+        };
+        let choice = |order: &Order| {
+            let members =
+                order.options.as_ref().map(|it| (it.excluded_members.clone(), it.allowed_members.clone()));
+            (order.excluded_plants.clone(), members.unwrap_or_default())
+        };
+
+        old.is_within(&new)
+            && !new.is_within(&old)
+            && new.release <= old.release
+            && choice(&new) == choice(&old)
+    }
+
     /// The slots of a cancellation, less the time that the amended lots use again.
     fn freed_slots(&self, caller: &Caller, amended: &[Arc<Booking>]) -> Vec<Slot> {
         let Some(first) = amended.first().filter(|_| caller.role == Role::Buyer) else { return Vec::new() };
         let mut slots = self.cancelled_slots(&first.id);
-        slots.retain(|slot| slot.item.kind == Kind::CancellationFee);
+        let is_free = self.has(Feature::ChangesKeepAgreement) && self.only_adds_work(amended);
+        slots.retain(|slot| slot.item.kind == Kind::CancellationFee && !is_free);
+
         let booked: Vec<Windows> = slots.iter().map(|slot| Windows::union(slot.unsold.clone())).collect();
         let mut freed_s: Vec<i64> = booked.iter().map(Windows::total).collect();
         let is_postponed = booked.iter().flat_map(Windows::iter).any(|time| time.start < first.ready_at());

@@ -354,6 +354,9 @@ impl State {
         });
         if is_new {
             work.machining.allowance_fen = bill.allowance_fen(&work.machining, budget_fen);
+            if self.has(Feature::SeparateAmounts) && !lot.order.is_slot() {
+                work.machining.allowance_fen = work.machining.allowance_fen.min(bill.agreed_pay_fen(k));
+            }
             work.machining.full_fen = Some(uncapped_fen.min(work.machining.allowance_fen));
         } else if correction.is_some() {
             // Later operations may have used what this one left of its allowance.

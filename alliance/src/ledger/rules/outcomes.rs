@@ -129,6 +129,22 @@ impl State {
         self.charge(item, payer.clone(), if fen > 0 { -split } else { split });
     }
 
+    /// Pays a plant for the fixture and the blanks of a job that another party has cost it.
+    pub(crate) fn post_outlay(
+        &mut self,
+        lot: &Booking,
+        operation: u32,
+        payer: Account,
+        payee: Account,
+        fen: i64,
+    ) {
+        let payout = Payout { kind: Kind::Compensation, operation, payer, payee, fen: lot.net_pay_fen(fen) };
+        let note =
+            "任务未能生产，补偿工装和已购毛坯 The fixture and blanks of a job that was not made".to_owned();
+
+        self.pay_out_for(lot, payout, Some(ChargeKind::Damages), note);
+    }
+
     /// Charges a cancelled lot's buyer for pieces that an operation had finished.
     pub(crate) fn charge_claim(
         &mut self,

@@ -512,11 +512,7 @@ impl State {
         // A shared delivery's price depends on the promised time, and so is checked after it.
         let known_fen = if may_share { 0 } else { whole.promise().price.total_fen() };
         let by = self.promise_within(order, terms, &lots, known_fen, Some(completes_at))?;
-        let standing = was.and_then(|was| {
-            self.standing_promise(was, order, terms)
-                .filter(|old| *old < by && self.fits_promise(was, &lots, *old))
-        });
-        let by = kept.or(standing).unwrap_or(by);
+        let by = kept.or_else(|| self.amended_promise(was?, &lots, order, terms, by)).unwrap_or(by);
         self.set_promised_time(&lots, by);
 
         if may_share {
@@ -526,6 +522,24 @@ impl State {
             self.promise_within(order, terms, &lots, total_fen, Some(completes_at))?;
         }
         Ok(())
+    }
+
+    /// The standing promise, if it is before the `new` one of a first booking. It moves as far as the `lots` need.
+    fn amended_promise(
+        &self,
+        was: Whole<'_>,
+        lots: &[Arc<Booking>],
+        order: &Order,
+        terms: &Terms,
+        new: i64,
+    ) -> Option<i64> {
+        let standing = self.standing_promise(was, order, terms).filter(|standing| *standing < new)?;
+        if self.fits_promise(was, lots, standing) {
+            return Some(standing);
+        }
+
+        let forecast = self.forecast(lots).filter(|_| self.has(Feature::ChangesKeepAgreement))?;
+        Some(forecast.safe_at.min(new))
     }
 
     fn set_promised_time(&mut self, lots: &[Arc<Booking>], by: i64) {

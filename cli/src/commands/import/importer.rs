@@ -108,6 +108,7 @@ impl Importer<'_> {
                     name: self.name.clone(),
                     orders,
                     objective: self.objective.into(),
+                    unique_reference: false,
                 };
                 self.client.plan_order_list(request).await?;
                 self.list.replace(Some((list_id.clone(), listed.clone())));

@@ -63,21 +63,23 @@ pub(crate) fn wait_fen(state: View<'_>, until: i64) -> i64 {
 
 /// What those of `moves` count that take a job to another plant.
 pub(crate) fn plant_changes_fen(state: View<'_>, moves: &[Move]) -> i64 {
-    let charges: i64 = moves.iter().filter_map(|it| plant_change_charges(state, it)).sum();
-    charges * i64::from(state.fulfilment_rules().plant_change_fen)
+    moves.iter().filter_map(|it| plant_change_fen(state, it)).sum()
 }
 
-/// How often a move counts the policy's charge; None if it stays at its plant.
-fn plant_change_charges(state: View<'_>, to: &Move) -> Option<i64> {
+/// None if the move stays at its plant.
+fn plant_change_fen(state: View<'_>, to: &Move) -> Option<i64> {
     let job = state.traveller(to.booking)?.job_of(to.booking, to.operation)?;
+    if job.plant == state.stations().get(&to.machine)?.machine.plant {
+        return None;
+    }
+
     let is_offered = |operation| state.committed_plant(to.booking, operation).is_some();
     let is_under_way = state.tracks_floor() && (0..=to.operation).any(is_offered);
+    let charges = if is_under_way { UNDER_WAY_FACTOR } else { 1 };
 
-    (job.plant != state.stations().get(&to.machine)?.machine.plant).then_some(if is_under_way {
-        UNDER_WAY_FACTOR
-    } else {
-        1
-    })
+    let lot = state.bookings().get(&to.booking)?;
+    let outlay_fen = if to.operation == job.first() { state.outlay_fen(lot, to.operation) } else { 0 };
+    Some(charges * i64::from(state.fulfilment_rules().plant_change_fen) + outlay_fen)
 }
 
 fn is_noticed(state: View<'_>, to: &Move) -> bool {

@@ -10,6 +10,7 @@ use crate::requests::handle::Handle;
 use crate::requests::request::Intent;
 use crate::requests::worker;
 use millpool_alliance::command::Caller;
+use millpool_alliance::references::OrderLine;
 use millpool_alliance::{Refusal, Reply, State};
 use std::time::Duration;
 use tokio::sync::{Semaphore, SemaphorePermit};
@@ -152,7 +153,8 @@ impl Commit<'_> {
                     continue;
                 };
                 let intent = Intent::Do(Box::new(item.command(self.caller, layout)));
-                responses.push(self.handle.put(self.caller.clone(), Some(item.request.clone()), intent));
+                let (handle, caller) = (self.handle_for(item), self.caller.clone());
+                responses.push(async move { handle.put(caller, Some(item.request.clone()), intent).await });
                 sent.push(item);
             }
             let mut failed = Ok(());
@@ -172,14 +174,19 @@ impl Commit<'_> {
     }
 
     async fn book_singly(&mut self, item: Item) -> Result<(), Failure> {
+        let handle = self.handle_for(&item);
         let Item { row, request, order, terms, .. } = item;
         let booking = BookingRequest { buyer: self.caller.id.clone(), order, terms, quoted: None, hold_s: 0 };
-        match self.handle.with_doubt(false).book(self.caller.clone(), Some(request), booking).await {
+        match handle.with_doubt(false).book(self.caller.clone(), Some(request), booking).await {
             Ok(outcome) => self.record(row, outcome.result.as_ref()),
             Err(Failure::Refused(refusal)) => self.record(row, Err(&refusal)),
             Err(failure) => return Err(failure),
         }
         Ok(())
+    }
+
+    fn handle_for(&self, item: &Item) -> Handle {
+        self.handle.booking_once(item.is_unique.then(|| OrderLine::of(&item.order)))
     }
 
     fn record(&mut self, row: usize, result: Result<&Reply, &Refusal>) {

@@ -53,6 +53,8 @@ pub struct Item {
     claims: Vec<Claim>,
     /// The rows of the list that the layout moves, by the ids that they had in the trial.
     moved_rows: BTreeMap<BookingId, usize>,
+    /// It is refused if its buyer has booked its reference and line.
+    is_unique: bool,
 }
 
 /// The booking of each row that has one.
@@ -69,7 +71,14 @@ impl Item {
             layout: Layout { lots, ..Layout::default() },
             claims: Vec::new(),
             moved_rows: BTreeMap::new(),
+            is_unique: false,
         }
+    }
+
+    /// Sets whether it is refused if its buyer has booked its reference and line.
+    #[doc(hidden)]
+    pub fn booking_once(self, is_unique: bool) -> Item {
+        Item { is_unique, ..self }
     }
 
     /// Its layout with the ids that the moved rows have now; None if it has no layout, or one of them is not booked.

@@ -80,7 +80,7 @@ impl Amendment<'_> {
 
         // The state does not check when material can arrive, so only the search may place work with other material.
         let may_stay = kept.is_none() && self.order.has_material_of(&self.whole.first.order);
-        let stayed = may_stay.then(|| self.in_place()).flatten();
+        let stayed = may_stay.then(|| self.in_place().or_else(|| self.in_turn())).flatten();
 
         match (kept.or(stayed), self.replaced()) {
             (Some(booked), Ok(found)) if self.is_better(&found, &booked) => Ok(found.proposal),
@@ -90,8 +90,12 @@ impl Amendment<'_> {
     }
 
     fn replaced(&self) -> Result<Choice, Refusal> {
-        let vacated = self.state.for_replacing(self.whole, &self.order)?;
-        self.searched(&vacated.reopened_for(self.whole, &self.order), &self.order, false)
+        self.searched(&self.vacated()?, &self.order, false)
+    }
+
+    /// The state as the new lots find it.
+    fn vacated(&self) -> Result<State, Refusal> {
+        Ok(self.state.for_replacing(self.whole, &self.order)?.reopened_for(self.whole, &self.order))
     }
 
     /// Whether the times become short, and the booked work would start before its plant has reviewed them.
@@ -160,26 +164,53 @@ impl Amendment<'_> {
             && (self.terms.objective == Objective::Cheapest || Some(self.terms.objective) == agreed)
     }
 
+    /// A request that aims at the standing promise.
     fn placement_request<'n>(&'n self, order: &'n Order) -> PlacementRequest<'n> {
-        let allowed =
-            AllowedMoves { overtime: self.state.has(Feature::CombinedOvertime), ..AllowedMoves::of(order) };
-        let request = PlacementRequest::new(order, self.terms, allowed);
-
-        // A promise before the due date is worth keeping for the same work, but not worth a premium for more.
+        let request = self.request_by_due_date(order);
         let standing = self.state.standing_promise(self.whole, &self.order, self.terms);
-        let standing = standing.filter(|_| self.order.is_within(&self.whole.order()));
-        PlacementRequest {
-            wanted_by: standing.map_or(request.wanted_by, |by| by.min(request.wanted_by)),
-            ..request
+        let Some(wanted_by) = standing.filter(|by| *by < request.wanted_by) else { return request };
+
+        // A promise before the due date is worth a premium only while the buyer asks for no more.
+        if self.asks_for_no_more() || self.terms.objective == Objective::Fastest {
+            return PlacementRequest { wanted_by, ..request };
         }
+
+        let lots_max = request.allowed.lots_max.min(self.whole.lots.len() as i64);
+        let allowed = AllowedMoves { overtime: false, lots_max, ..request.allowed };
+        PlacementRequest { wanted_by, allowed, ..request }
+    }
+
+    fn request_by_due_date<'n>(&'n self, order: &'n Order) -> PlacementRequest<'n> {
+        let overtime = self.state.has(Feature::CombinedOvertime);
+        PlacementRequest::new(order, self.terms, AllowedMoves { overtime, ..AllowedMoves::of(order) })
     }
 
     fn kept(&self) -> Result<Choice, Refusal> {
         self.choice(self.arrange(true, Layout::default()))
     }
 
-    /// The lots on their machines and at their starts, scaled to the new quantity.
     fn in_place(&self) -> Option<Choice> {
+        self.choice(self.arrange(false, Layout { lots: self.scaled_lots()?, ..Layout::default() })).ok()
+    }
+
+    /// More work keeps its turn on its machines, if the work behind it can wait.
+    fn in_turn(&self) -> Option<Choice> {
+        let old = self.whole.order();
+        if !old.is_within(&self.order) || self.order.release > old.release {
+            return None;
+        }
+
+        let Amendment { state, caller, whole, .. } = *self;
+        let command = |option: &PlacementOption| self.command(false, option);
+        let planned = &self.vacated().ok()?;
+        let search = Continuation { state, planned, caller, whole, command: &command, gives_advice: false };
+
+        let option = search.in_turn(self.placement_request(&self.order), self.scaled_lots()?)?;
+        self.choice(command(&option)).ok()
+    }
+
+    /// The lots on their machines and at their starts, scaled to the new quantity.
+    fn scaled_lots(&self) -> Option<Vec<Lot>> {
         let count = (self.whole.lots.len() as i64).min(self.order.quantity);
         let staying = &self.whole.lots[..count as usize];
         // Each lot keeps one piece, and has its share of the others.
@@ -195,7 +226,7 @@ impl Amendment<'_> {
                 lot.steps.iter().map(|step| step.place.as_ref().map(|it| (it.machine.clone(), it.start)));
             lots.push(Lot { quantity: 1 + share, placement: assignments.collect::<Option<_>>()? });
         }
-        self.choice(self.arrange(false, Layout { lots, ..Layout::default() })).ok()
+        Some(lots)
     }
 
     /// Searches `planned`, which is the state as the new lots of `order` find it.
@@ -204,7 +235,15 @@ impl Amendment<'_> {
         let command = |option: &PlacementOption| self.command(keeps_lots, option);
         let search = Continuation { state, planned, caller, whole, command: &command, gives_advice: true };
 
-        let option = search.best(self.placement_request(order)).or_else(|refusal| {
+        let by_due_date = self.request_by_due_date(order);
+        let by_promise =
+            Some(self.placement_request(order)).filter(|it| it.wanted_by < by_due_date.wanted_by);
+        let early = by_promise.and_then(|request| search.best(request).ok());
+        if let Some(option) = early.filter(|option| option.forecast.safe_at <= by_due_date.wanted_by) {
+            return self.choice(command(&option));
+        }
+
+        let option = search.best(by_due_date).or_else(|refusal| {
             if !state.may_share_delivery(order, Some(whole.first.id)) {
                 return Err(refusal);
             }

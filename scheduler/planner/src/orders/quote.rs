@@ -36,18 +36,16 @@ impl Offers {
     /// The `ranked` options that are worth showing. They include what a booking without a quote
     /// gets.
     fn of(state: View<'_>, order: &Order, mut ranked: Vec<PlacementOption>) -> Offers {
-        mark(&mut ranked, Objective::Fastest, |option| (option.weighed_promise(), option.price_fen()));
-        mark(&mut ranked, Objective::Cheapest, |option| (option.price_fen(), 0));
-        mark(&mut ranked, Objective::Greenest, |option| {
-            (option.candidate.carbon.total_g(), option.price_fen())
-        });
+        mark_best(&mut ranked);
+        promise_early(state, order, &mut ranked);
+        drop_beaten(&mut ranked);
+        mark_best(&mut ranked);
+
         while ranked.len() > OPTIONS_MAX
             && let Some(worst) = ranked.iter().rposition(|option| option.candidate.best_for.is_empty())
         {
             ranked.remove(worst);
         }
-
-        promise_early(state, order, &mut ranked);
 
         ranked.sort_by_key(|option| (option.candidate.completes_at, option.price_fen()));
         let moves_work = ranked.iter().any(|option| !option.layout.moves.is_empty());
@@ -62,21 +60,41 @@ impl Offers {
     }
 }
 
-/// Gives the options that are bought for their speed their soonest promise, in place of the due date.
+/// An option that is neither the cheapest nor the greenest is bought for its speed. It gets its
+/// soonest promise in place of the due date, as does the fastest in free time.
 fn promise_early(state: View<'_>, order: &Order, ranked: &mut [PlacementOption]) {
     let fastest = Terms { objective: Objective::Fastest, ..Terms::default() };
     let plain = (0..ranked.len()).filter(|&k| ranked[k].is_plain());
     let fastest_plain = plain.min_by_key(|&k| (ranked[k].weighed_promise(), ranked[k].price_fen()));
 
     for (k, option) in ranked.iter_mut().enumerate() {
-        let has_extra_cost = !option.claims.is_empty() || option.layout.lots.len() > 1;
-        let is_for_speed = option.candidate.best_for.contains(&Objective::Fastest)
-            || fastest_plain == Some(k)
-            || (has_extra_cost && k > 0);
-        if is_for_speed {
+        let best_for = &option.candidate.best_for;
+        let is_fastest = best_for.contains(&Objective::Fastest) || fastest_plain == Some(k);
+
+        if is_fastest || best_for.is_empty() && k > 0 {
             option.promised_by = state.promise_for(order, &fastest, &option.forecast);
         }
     }
+}
+
+/// Drops each option that costs more than another with no later promise and no more carbon.
+fn drop_beaten(options: &mut Vec<PlacementOption>) {
+    let beats = |other: &PlacementOption, option: &PlacementOption| {
+        other.promised_by <= option.promised_by
+            && other.price_fen() < option.price_fen()
+            && other.candidate.carbon.total_g() <= option.candidate.carbon.total_g()
+    };
+
+    let all = options.clone();
+    options.retain(|option| !all.iter().any(|other| beats(other, option)));
+}
+
+fn mark_best(options: &mut [PlacementOption]) {
+    options.iter_mut().for_each(|option| option.candidate.best_for.clear());
+
+    mark(options, Objective::Fastest, |option| (option.weighed_promise(), option.price_fen()));
+    mark(options, Objective::Cheapest, |option| (option.price_fen(), 0));
+    mark(options, Objective::Greenest, |option| (option.candidate.carbon.total_g(), option.price_fen()));
 }
 
 fn mark(options: &mut [PlacementOption], objective: Objective, key: fn(&PlacementOption) -> (i64, i64)) {
@@ -113,7 +131,7 @@ fn of_one_lot(
         pool,
         &PlacementRequest { lists_options: true, ..PlacementRequest::new(order, &terms, allowed) },
     )?;
-    Ok(Offers { is_final: found.is_ordinary, ..Offers::of(state, order, found.options) })
+    Ok(Offers { is_final: found.is_plain_enough, ..Offers::of(state, order, found.options) })
 }
 
 /// The options of the full search.

@@ -36,7 +36,10 @@ pub(super) fn on_any_machines(state: View<'_>, pool: &Pool, lot: &Booking) -> Ve
         let job = job_of(state, pool, lot, from, kept)?;
         queues::insert(state, pool, lot, from, &job).filter(|moves| !moves.is_empty()).map(Repair::of_queues)
     };
-    [Keep::Undisturbed, Keep::Nothing].into_iter().filter_map(repair).collect()
+    match remainder::stays_with_plants(state, lot) {
+        true => repair(Keep::All).into_iter().collect(),
+        false => [Keep::Undisturbed, Keep::Nothing].into_iter().filter_map(repair).collect(),
+    }
 }
 
 /// The first step to place; None if no other work waits for this lot.

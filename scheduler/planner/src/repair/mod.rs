@@ -24,7 +24,7 @@ use crate::pool::Pool;
 use crate::search::AllowedMoves;
 use crate::view::View;
 use millpool_alliance::{Booking, BookingId, Command, MachineId, Move, State, Status};
-use remainder::{Keep, awaits_promise, is_online, is_stranded, must_move};
+use remainder::{Keep, awaits_promise, is_online, is_stranded, must_move, stays_with_plants};
 use selection::Selection;
 use std::collections::BTreeSet;
 
@@ -163,8 +163,7 @@ impl Search<'_> {
         for &kept in Keep::choices(state, lot) {
             self.selection.consider(free_time::propose(state, pool, lot, kept, self.excess_fen));
 
-            // The buyer has agreed to a new date with these plants.
-            let is_settled = awaits_promise(state, lot) && !self.selection.is_empty();
+            let is_settled = stays_with_plants(state, lot) && !self.selection.is_empty();
             if is_settled || self.selection.is_within(ENOUGH_BP) {
                 return;
             }

@@ -20,6 +20,13 @@ pub(super) fn awaits_promise(state: View<'_>, booking: &Booking) -> bool {
     lot.is_some_and(|lot| lot.repromise_by != 0)
 }
 
+/// Whether a lot keeps its plants even if others are sooner. The buyer has then agreed to a new date
+/// with them, or has caused the delay.
+pub(super) fn stays_with_plants(state: View<'_>, lot: &Booking) -> bool {
+    let is_stranded = lot.steps.iter().any(|step| is_stranded(state, lot, step));
+    awaits_promise(state, lot) || !is_stranded && state.is_held_up_by_buyer(lot)
+}
+
 /// Whether every plant with work left to do on a lot receives changes to the plan.
 pub(super) fn is_online(state: View<'_>, lot: &Booking) -> bool {
     lot.steps.iter().all(|step| step.is_finished() || state.silent_since(step).is_none())
@@ -108,12 +115,8 @@ pub(super) fn keeping(
 ) -> Option<solver::Job> {
     for (k, op) in (from..).zip(&mut job.ops) {
         let step = &booking.steps[k];
-        let agreed = state.traveller(booking.id).and_then(|traveller| traveller.job_of(booking.id, k as u32));
-        let has_fixture = agreed.is_some_and(|job| job.one_off_fen > 0);
-        let stays = kept == Keep::All
-            || (kept == Keep::Undisturbed || has_fixture)
-                && step.place.is_some()
-                && !is_stranded(state, booking, step);
+        let is_undisturbed = step.place.is_some() && !is_stranded(state, booking, step);
+        let stays = kept == Keep::All || kept == Keep::Undisturbed && is_undisturbed;
         if let Some(plant) = state.committed_plant(booking.id, k as u32).filter(|_| stays) {
             op.modes.retain(|mode| pool.plant_of_mode(mode) == plant);
         }

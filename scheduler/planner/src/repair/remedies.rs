@@ -45,8 +45,7 @@ impl Remedies<'_> {
         let Remedies { state, lot, from, .. } = *self;
         let is_committed = (from..lot.steps.len()).any(|k| state.committed_plant(lot.id, k as u32).is_some());
         let choices: &[Keep] = match is_committed {
-            // The buyer has agreed to a new date with these plants.
-            true if awaits_promise(state, lot) => &[Keep::All],
+            true if remainder::stays_with_plants(state, lot) => &[Keep::All],
             true => &[Keep::All, Keep::Nothing],
             false => &[Keep::Nothing],
         };

@@ -16,9 +16,18 @@ use crate::view;
 use millpool_alliance::command::Caller;
 use millpool_alliance::{Order, Refusal, State};
 use std::sync::{Arc, PoisonError, RwLock};
+use std::time::Duration;
 
 /// How often a search updates the shared pool before it keeps the write lock instead.
 const TRIES: usize = 3;
+
+/// A quote is planned for this much later, so that it holds if the minute changes before it is booked.
+const BOOKING_TIME: Duration = Duration::from_secs(2);
+
+/// The time for which a quote is planned.
+pub(super) fn quoted_at(clock: Clock) -> i64 {
+    clock.now_s() + clock.stretch_s(BOOKING_TIME)
+}
 
 /// The state that was searched, and the result.
 type Found = (Arc<View<Replica>>, Result<Quoted, Refusal>);
@@ -47,7 +56,8 @@ impl Quotes {
     ) -> Result<Found, Failure> {
         let ((work, pool), clock) = (self.queue_of(&order), self.clock);
         let quoted = move |state: &State, pool: &Pool| {
-            orders::plain_offers(view::View::of(state), pool, &order, clock.now_s()).map(Offers::into_quoted)
+            orders::plain_offers(view::View::of(state), pool, &order, quoted_at(clock))
+                .map(Offers::into_quoted)
         };
         self.turns.run(work, caller, move || search(&pool, newest, quoted)).await
     }
@@ -64,7 +74,7 @@ impl Quotes {
         let clock = self.clock;
 
         let offers = move |state: &State, pool: &Pool| {
-            orders::fast_offers(view::View::of(state), pool, &order, clock.now_s())
+            orders::fast_offers(view::View::of(state), pool, &order, quoted_at(clock))
         };
         self.turns.run(work, caller, move || search(&pool, newest, offers)).await
     }

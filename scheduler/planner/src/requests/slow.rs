@@ -2,6 +2,7 @@
 //! state, and only the result passes through the planner, which checks it like any other entry.
 
 use super::handle::Handle;
+use super::local_quotes::quoted_at;
 use super::request::Intent;
 use super::speculative::after_hold;
 use super::turns::Work;
@@ -173,10 +174,13 @@ impl Handle {
         allowed: AllowedMoves,
         state: impl FnOnce() -> State + Send + 'static,
     ) -> Result<Result<Offers, Refusal>, Failure> {
-        let buyer = caller.clone();
-        self.turns
-            .run(Work::LongQuote, caller, move || orders::offers(View::of(&state()), &buyer, &order, allowed))
-            .await
+        let (buyer, clock) = (caller.clone(), self.clock);
+        let search = move || {
+            let later = View::of(&state()).as_of(quoted_at(clock));
+            orders::offers(later.view(), &buyer, &order, allowed)
+        };
+
+        self.turns.run(Work::LongQuote, caller, search).await
     }
 
     /// Improves on a `plain` quote that is late or refused, by a search on the state that `state` gives.

@@ -31,6 +31,7 @@ pub(crate) use request::{AllowedMoves, Displaced, PlacementRequest, Proposed, ai
 use crate::pool::Pool;
 use crate::view::View;
 use memo::Memo;
+use millpool_alliance::arrange::Lot;
 use millpool_alliance::{Feature, Objective, Reason, Refusal};
 use request::Context;
 use strategy::{Kind, Strategy};
@@ -42,8 +43,8 @@ const RANKED_OPTIONS_MAX: usize = 3;
 pub(crate) struct Found {
     /// At least one, best first.
     pub(crate) options: Vec<PlacementOption>,
-    /// It is on time as one lot in free time, so nothing is moved or split for it.
-    pub(crate) is_ordinary: bool,
+    /// It is on time as one lot in free time, and no moves or sub-lots can serve it better.
+    pub(crate) is_plain_enough: bool,
     /// The search stopped at its limit, so a sooner option may exist.
     pub(crate) is_cut_short: bool,
     /// The first option is preferred to the cheapest, which follows it, for less waiting and load.
@@ -63,6 +64,7 @@ pub(crate) fn plan(state: View<'_>, pool: &Pool, request: &PlacementRequest<'_>)
     search.place_as_one_lot()?;
     if search.is_ordinary {
         search.consider_overtime();
+        search.seek_fastest();
     } else if !search.take_proposed() {
         search.try_all_strategies();
     }
@@ -79,12 +81,27 @@ pub(crate) fn fast_path(
     let mut search = Search::new(state, pool, request);
 
     search.place_as_one_lot()?;
-    if !search.is_ordinary {
+    if !search.is_ordinary || search.may_be_faster {
         return Ok(None);
     }
 
     search.consider_overtime();
     search.finish().map(Some)
+}
+
+/// The soonest option that keeps these lots on their machines, and their turns there. The work
+/// behind them makes room within its promises.
+pub(crate) fn in_turn(
+    state: View<'_>,
+    pool: &Pool,
+    request: &PlacementRequest<'_>,
+    lots: Vec<Lot>,
+) -> Option<PlacementOption> {
+    let search = Search::new(state, pool, request);
+    let strategy = |moves| Strategy::new(search.context, &search.memo, Kind { moves, ..Kind::default() });
+
+    let option = strategy(true).or_else(|| strategy(false))?.behind(lots)?;
+    search.is_admitted(&option).then_some(option)
 }
 
 /// The best option in sub-lots alone, to tell a buyer what allowing them would achieve.
@@ -104,6 +121,8 @@ struct Search<'a> {
     memo: Memo,
     options: Vec<PlacementOption>,
     is_ordinary: bool,
+    /// It is ordinary, but the fastest option is wanted, and may need sub-lots or moves.
+    may_be_faster: bool,
     is_cut_short: bool,
 }
 
@@ -114,6 +133,7 @@ impl<'a> Search<'a> {
             memo: Memo::default(),
             options: Vec::new(),
             is_ordinary: false,
+            may_be_faster: false,
             is_cut_short: false,
         }
     }
@@ -134,6 +154,7 @@ impl<'a> Search<'a> {
         }
 
         self.is_ordinary = self.options.iter().any(|option| self.context.rank(option).is_on_time());
+        self.may_be_faster = self.is_ordinary && plain::may_be_faster(self.context, &self.options);
         Ok(())
     }
 
@@ -145,6 +166,20 @@ impl<'a> Search<'a> {
     fn consider_overtime(&mut self) {
         if self.has_overtime() && self.may_improve() {
             self.try_strategy(Kind { overtime: true, ..Kind::default() });
+        }
+    }
+
+    /// The fastest option does not depend on the due date, so an ordinary order gets it too. Nothing
+    /// is moved or split to make such an order cheaper.
+    fn seek_fastest(&mut self) {
+        for kind in Kind::all().filter(|kind| kind.moves || kind.splits) {
+            if self.may_be_faster
+                && self.allows(kind)
+                && let Some(mut strategy) = Strategy::new(self.context, &self.memo, kind)
+            {
+                let found = strategy.fastest(&self.options);
+                self.options.extend(found);
+            }
         }
     }
 
@@ -268,6 +303,7 @@ impl<'a> Search<'a> {
         let has_balanced = balanced.is_some();
         options.splice(..0, balanced);
 
-        Ok(Found { options, is_ordinary: self.is_ordinary, is_cut_short, has_balanced })
+        let is_plain_enough = self.is_ordinary && !self.may_be_faster;
+        Ok(Found { options, is_plain_enough, is_cut_short, has_balanced })
     }
 }

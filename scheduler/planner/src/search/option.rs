@@ -16,7 +16,7 @@ const SETUPS_SAVED: i64 = 4;
 /// How much sooner it must be to be worth overtime.
 const OVERTIME_HANDICAP_S: i64 = 1800;
 /// The same for moving other work.
-const MOVES_HANDICAP_S: i64 = 900;
+pub(super) const MOVES_HANDICAP_S: i64 = 900;
 
 /// Lots, moves and overtime that meet a request.
 #[doc(hidden)]

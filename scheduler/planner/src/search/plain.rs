@@ -1,7 +1,7 @@
 //! One lot in free time. An ordinary booking needs only the first placement that is tried here.
 
 use super::front;
-use super::option::PlacementOption;
+use super::option::{MOVES_HANDICAP_S, PlacementOption};
 use super::request::{Context, PlacedLot, aim};
 use crate::pool::{Pool, preference, reserve};
 use millpool_alliance::{Objective, Order, Refusal};
@@ -30,6 +30,28 @@ pub(super) fn may_cost_less(Context { state, pool, request }: Context<'_>, fen: 
     let job = Job { deadline: None, budget: Some(fen - 1), ..job };
 
     solver::place_best(&pool.shop, &solver::Lines::new(&pool.shop), &job, Aim::Cheapest).is_some()
+}
+
+/// Whether the fastest option is wanted, and sub-lots or moves may be clearly sooner than these `options`.
+pub(super) fn may_be_faster(
+    Context { state, pool, request }: Context<'_>,
+    options: &[PlacementOption],
+) -> bool {
+    if !request.lists_options && request.terms.objective != Objective::Fastest {
+        return false;
+    }
+    if request.order.lots_max() > 1 {
+        return true;
+    }
+
+    let Ok(job) = pool.order_job(state, request.order, request.terms) else { return false };
+    let in_empty_pool =
+        |job: &Job| solver::place_best(&pool.shop, &solver::Lines::new(&pool.shop), job, Aim::Soonest);
+    let Some(ideal) = pool.with_notice(state, &job, in_empty_pool).pop() else { return false };
+
+    let soonest_at = options.iter().map(|option| option.candidate.completes_at).min();
+    let ideal_at = pool.second(ideal.completion) + request.order.final_wait_s();
+    soonest_at.is_some_and(|at| at > ideal_at + MOVES_HANDICAP_S)
 }
 
 fn options_of(context: Context<'_>, order: &Order) -> Result<Vec<PlacementOption>, Refusal> {

@@ -8,6 +8,7 @@ use super::request::{Context, Proposed, aim};
 use super::sizes::{self, Sizing};
 use super::trial_pool::{Attempt, Outline, Pins, TrialPool};
 use crate::pool::reserve;
+use millpool_alliance::arrange::Lot;
 use millpool_alliance::overtime::Claim;
 use millpool_alliance::{Objective, Window};
 use millpool_solver::Aim;
@@ -76,6 +77,20 @@ impl<'a> Strategy<'a> {
 
         let attempt = self.at_best_cut(attempt);
         self.attempt(attempt).map(|tried| tried.option).filter(|option| option.layout.lots == proposed.lots)
+    }
+
+    /// The option with these lots on their machines, in which no operation starts sooner.
+    pub(super) fn behind(&mut self, lots: Vec<Lot>) -> Option<PlacementOption> {
+        let sizes = lots.iter().map(|lot| lot.quantity).collect();
+        let pins = Pins { lots, keeps_starts: true, overtime: None };
+        let attempt = self.at_best_cut(Attempt { pins: Some(pins), ..self.soonest_attempt(sizes) });
+
+        self.attempt(attempt).map(|tried| tried.option)
+    }
+
+    /// Only its soonest options.
+    pub(super) fn fastest(&mut self, known: &[PlacementOption]) -> Vec<PlacementOption> {
+        self.soonest(known).into_iter().map(|tried| tried.option).collect()
     }
 
     /// The options of this strategy that may beat the `known` ones.

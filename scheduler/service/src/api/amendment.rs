@@ -12,6 +12,7 @@ use crate::planner::notes;
 use crate::planner::proposal::{self, Proposal};
 use crate::wire::{booking as wire, unknown_enum};
 use millpool_alliance::command::{Caller, Request as RequestKey};
+use millpool_alliance::details::Details;
 use millpool_alliance::fulfilment::Handover;
 use millpool_alliance::lots::Whole;
 use millpool_alliance::{
@@ -83,6 +84,7 @@ struct Omitted {
     objective: bool,
     options: bool,
     supplies: bool,
+    details: bool,
 }
 
 impl Omitted {
@@ -93,6 +95,7 @@ impl Omitted {
             objective: request.terms.is_none_or(|terms| terms.objective() == v1::Objective::Unspecified),
             options: order.is_some_and(|order| order.options.is_none()),
             supplies: order.is_some_and(|order| order.supplies.is_none()),
+            details: order.is_some_and(|order| order.details.is_none()),
         }
     }
 }
@@ -146,6 +149,7 @@ impl Amendment {
 
         let mut amended = self.with_kept_supplies(Arc::unwrap_or_clone(requested), &current);
         self.merge_options(&current, &mut amended);
+        self.merge_details(&current, &mut amended);
         state.amend_learned_times(self.id, &mut amended);
 
         Ok(Arc::new(amended))
@@ -182,6 +186,26 @@ impl Amendment {
         if self.omitted.supplies { order.with_supplies(current.supplies()) } else { order }
     }
 
+    /// Restores the reference and the details that a request does not mention. An empty field
+    /// removes a value only if the request's base shows that its client knew that value.
+    fn merge_details(&self, current: &Order, amended: &mut Order) {
+        if self.base.is_none() {
+            keep_text(&mut amended.reference, &current.reference);
+        }
+
+        let Some(booked) = &current.details else { return };
+        if self.omitted.details {
+            return amended.details.clone_from(&current.details);
+        }
+
+        let mut details = amended.details.as_deref().cloned().unwrap_or_default();
+        keep_text(&mut details.line, &booked.line);
+        if self.base.is_none() {
+            keep_details(&mut details, booked);
+        }
+        amended.details = (details != Details::default()).then(|| Arc::new(details));
+    }
+
     /// Restores the options that the client has omitted or may not change.
     fn merge_options(&self, current: &Order, amended: &mut Order) {
         let requested_s = first_article_s(amended);
@@ -208,6 +232,25 @@ fn buyer_of(core: &Core, caller: &Caller, id: BookingId) -> Option<PrincipalId> 
         let booking = visible(&view.state.0, caller, &id).ok()?;
         Some(booking.buyer.clone())
     })
+}
+
+fn keep_text(requested: &mut String, booked: &str) {
+    if requested.is_empty() {
+        booked.clone_into(requested);
+    }
+}
+
+fn keep_details(requested: &mut Details, booked: &Details) {
+    if requested.drawings.is_empty() {
+        requested.drawings.clone_from(&booked.drawings);
+    }
+
+    keep_text(&mut requested.part, &booked.part);
+    keep_text(&mut requested.part_revision, &booked.part_revision);
+    keep_text(&mut requested.contact_name, &booked.contact_name);
+    keep_text(&mut requested.contact_phone, &booked.contact_phone);
+    keep_text(&mut requested.delivery_address, &booked.delivery_address);
+    keep_text(&mut requested.note, &booked.note);
 }
 
 /// The time that an order allows for approving its first article.

@@ -89,8 +89,9 @@ fn leaves_choice(request: &v1::BookRequest) -> bool {
 /// The line that a request may book only once.
 fn unique_line(request: &v1::BookRequest) -> Option<OrderLine> {
     let order = request.order.as_ref().filter(|_| request.unique_reference)?;
-    let line = order.details.as_ref().map(|details| details.line.clone());
-    Some(OrderLine { reference: order.reference.clone(), line: line.unwrap_or_default() })
+    let v1::OrderDetails { line, part, .. } = order.details.clone().unwrap_or_default();
+
+    Some(OrderLine { reference: order.reference.clone(), line, part, quantity: order.quantity.into() })
 }
 
 /// Checks the applied state. The planner checks again, with the bookings in flight.
@@ -255,7 +256,7 @@ pub(super) async fn list(
     };
     let matches = |lots: &[Arc<Booking>]| {
         status.is_none_or(|status| Whole::of(lots).is_some_and(|whole| whole.status() == status))
-            && (!request.at_risk_only || lots.iter().any(|lot| lot.is_in_doubt(now)))
+            && (!request.at_risk_only || lots.iter().any(|lot| state.is_in_doubt(lot, now)))
     };
     let wanted = |b: &&Arc<Booking>| match b.is_split {
         _ if b.id <= after => false,

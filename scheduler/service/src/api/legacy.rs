@@ -12,6 +12,11 @@ impl Core {
     /// Refuses to forward an order or policy that the cluster's format cannot store: an older leader would ignore its new fields.
     pub(super) async fn refuse_newer_order(&self, rpc: &str, request: &[u8]) -> Result<(), Status> {
         let format = self.consensus.with_view(|view| view.state.0.format());
+        if format < Format::V20
+            && let Some(feature) = feature_of_format_20(rpc, request)
+        {
+            return self.require_cluster_format(Format::V20, feature).await;
+        }
         if format < Format::V19
             && let Some(feature) = feature_of_format_19(rpc, request)
         {
@@ -126,6 +131,19 @@ fn feature_of_format_19(rpc: &str, request: &[u8]) -> Option<&'static str> {
             blank.or((answer.fen_per_piece != 0).then_some("fen_per_piece"))
         }
         path::SavePurchase => Some("a purchase"),
+        _ => None,
+    }
+}
+
+/// The same for format 20.
+fn feature_of_format_20(rpc: &str, request: &[u8]) -> Option<&'static str> {
+    match rpc {
+        path::PlanOrderList => {
+            v1::PlanOrderListRequest::decode(request).ok()?.unique_reference.then_some("unique_reference")
+        }
+        path::SavePurchase => {
+            v1::SavePurchaseRequest::decode(request).ok()?.unique_number.then_some("unique_number")
+        }
         _ => None,
     }
 }

@@ -134,10 +134,10 @@ pub(super) fn summary(state: &State) -> v1::PlanSummary {
             as u32,
         cost_fen: state.cost_fen(),
         last_optimisation: last_optimisation(state),
-        bookings_at_risk: count_bookings(open().filter(|b| b.is_in_doubt(now))),
+        bookings_at_risk: count_bookings(state.awaited_lots().filter(|lot| state.is_in_doubt(lot, now))),
         open_s,
         booked_s,
-        bookings_late: count_bookings(open().filter(|lot| wire::late_s(lot, now) > 0)),
+        bookings_late: count_bookings(state.awaited_lots().filter(|lot| state.late_s(lot, now) > 0)),
         bookings_in_doubt: count_doubtful(state),
     }
 }
@@ -155,7 +155,7 @@ fn count_doubtful(state: &State) -> u32 {
 
     let is_doubtful = |(by, id): &(i64, BookingId)| {
         let lots = state.lots(id);
-        !lots.iter().any(|lot| lot.is_in_doubt(state.now()))
+        !lots.iter().any(|lot| state.is_in_doubt(lot, state.now()))
             && state.confidence_bp(&lots, *by) + DOUBT_BP < level_bp
     };
     next.into_iter().take(FORECASTS_MAX).filter(is_doubtful).count() as u32

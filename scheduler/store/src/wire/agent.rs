@@ -136,7 +136,7 @@ fn item(state: &State, station: &Station, o: &Occupation) -> Option<v1::Dispatch
         outside_step: wanted.outside_step.clone(),
         notices: notices(state, id, operation),
         can_start_now: false,
-        late_s: super::booking::late_s(booking, state.now()),
+        late_s: state.late_s(booking, state.now()),
         own: None,
     })
 }

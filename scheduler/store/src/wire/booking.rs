@@ -252,10 +252,8 @@ pub fn whole(state: &State, whole: Whole<'_>) -> v1::Booking {
 /// [`whole`] for a buyer who asks `now`.
 pub fn whole_by(state: &State, all: Whole<'_>, now: i64) -> v1::Booking {
     let stage = state.order_stage(all.first.id).map_or(0, |stage| stage.wire());
-    let at_risk = all.lots.iter().any(|lot| lot.is_in_doubt(now));
-    let each_late_s =
-        all.lots.iter().map(|lot| state.arrival_late_s(lot, now).unwrap_or_else(|| late_s(lot, now)));
-    let late_s = each_late_s.max().unwrap_or(0);
+    let at_risk = all.lots.iter().any(|lot| state.is_in_doubt(lot, now));
+    let late_s = all.lots.iter().map(|lot| state.late_s(lot, now)).max().unwrap_or(0);
     let steps = all.lots.iter().flat_map(|lot| (0..lot.steps.len()).map(move |k| (lot, k)));
     let assignments = steps.filter_map(|(lot, k)| lot_assignment(state, lot, k)).collect();
     // A preview's lots have no lines yet.
@@ -270,14 +268,6 @@ pub fn whole_by(state: &State, all: Whole<'_>, now: i64) -> v1::Booking {
     v1::Booking { at_risk, late_s, stage, assignments, price_lines, purchase_number, ..whole(state, all) }
 }
 
-/// By how much an open lot misses its promise, by the plan or the clock.
-#[doc(hidden)]
-pub fn late_s(lot: &Booking, now: i64) -> i64 {
-    let end = lot.completes_at().unwrap_or(0).max(millpool_alliance::window::floor_tick(now));
-
-    if lot.is_open() && !lot.order.is_slot() { (end - lot.promise.by).max(0) } else { 0 }
-}
-
 /// The plant that a machine stands in.
 pub fn plant_of(state: &State, machine: &MachineId) -> String {
     state.stations().get(machine).map(|s| s.machine.plant.to_string()).unwrap_or_default()
@@ -285,7 +275,7 @@ pub fn plant_of(state: &State, machine: &MachineId) -> String {
 
 /// One lot as its buyer sees it who asks `now`.
 pub fn booking_by(state: &State, b: &Booking, now: i64) -> v1::Booking {
-    v1::Booking { at_risk: b.is_in_doubt(now), late_s: late_s(b, now), ..booking(state, b) }
+    v1::Booking { at_risk: state.is_in_doubt(b, now), late_s: state.late_s(b, now), ..booking(state, b) }
 }
 
 /// One lot, as the change that is reported left it.

@@ -2,6 +2,7 @@
 
 mod changes;
 mod choice;
+mod lines;
 mod shop;
 mod shown;
 

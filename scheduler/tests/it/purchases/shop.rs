@@ -116,8 +116,11 @@ impl Shop {
     }
 
     pub async fn save(&self, purchase: &v1::Purchase) -> Result<v1::Purchase, Status> {
-        let request =
-            v1::SavePurchaseRequest { request_id: "first".into(), purchase: Some(purchase.clone()) };
+        let request = v1::SavePurchaseRequest {
+            request_id: "first".into(),
+            purchase: Some(purchase.clone()),
+            unique_number: false,
+        };
         Ok(self.api().save_purchase(request).await?.into_inner().purchase.unwrap())
     }
 

@@ -53,7 +53,7 @@ impl State {
 
     /// When the last parts of a completed lot arrived, or the present while some have not left. Without a signature, a trip
     /// takes its usual time.
-    pub(super) fn arrived_at(&self, lot: &Booking) -> Option<i64> {
+    pub(crate) fn arrived_at(&self, lot: &Booking) -> Option<i64> {
         let arrival = |leg: &Transfer| {
             if leg.sent_at == 0 {
                 return self.now;
@@ -68,16 +68,64 @@ impl State {
         self.parts_legs(lot.id).map(arrival).max().or(lot.completes_at())
     }
 
-    /// By how much parts that have not left miss their promised arrival, by the plan or the clock. None for other promises.
+    /// Whether a lot's promise is for its arrival, and some of its parts have not left.
+    pub(crate) fn awaits_dispatch(&self, lot: &Booking) -> bool {
+        let has_unsent =
+            || lot.status == Status::Completed && self.parts_legs(lot.id).any(|leg| leg.sent_at == 0);
+        self.promises_arrival(&lot.order, Some(lot.id)) && (lot.is_open() || has_unsent())
+    }
+
+    /// Whether a lot's charges wait for its delivery.
+    pub(super) fn is_undelivered(&self, id: BookingId) -> bool {
+        let lot = self.bookings().get(&id).filter(|lot| lot.order.supplies().delivery);
+        lot.is_some_and(|lot| {
+            self.has(Feature::DeliveryDecides)
+                && self.fulfilment.written_off != Some(id)
+                && self.awaits_dispatch(lot)
+        })
+    }
+
+    /// Posts the charges that wait for a lot's delivery, because all of its pieces are about to be written off.
+    pub(in crate::fulfilment) fn post_undelivered(&mut self, id: BookingId) {
+        if self.is_undelivered(id) {
+            self.fulfilment.written_off = Some(id);
+            self.settle_now(id.whole());
+            self.fulfilment.written_off = None;
+        }
+    }
+
+    /// The lots that their buyers still wait for: the open ones, and finished ones that are yet to be sent.
     #[doc(hidden)]
-    pub fn arrival_late_s(&self, lot: &Booking, now: i64) -> Option<i64> {
+    pub fn awaited_lots(&self) -> impl Iterator<Item = &Arc<Booking>> {
+        let unsent = self.fulfilment.unsent.keys().filter_map(|id| self.bookings().get(id));
+        self.open_bookings().chain(unsent.filter(|lot| !lot.is_open() && self.awaits_dispatch(lot)))
+    }
+
+    /// Whether a buyer has to fear for a lot's promise. With delivery, that is for the arrival.
+    #[doc(hidden)]
+    pub fn is_in_doubt(&self, lot: &Booking, now: i64) -> bool {
+        lot.is_in_doubt(now) || self.arrival_late_s(lot, now) > Some(0)
+    }
+
+    /// By how much a lot that is still awaited misses its promise, by the plan or the clock.
+    #[doc(hidden)]
+    pub fn late_s(&self, lot: &Booking, now: i64) -> i64 {
+        if let Some(late_s) = self.arrival_late_s(lot, now) {
+            return late_s;
+        }
+
+        let end = lot.completes_at().unwrap_or(0).max(floor_tick(now));
+        if lot.is_open() && !lot.order.is_slot() { (end - lot.promise.by).max(0) } else { 0 }
+    }
+
+    /// By how much parts that have not left miss their promised arrival, by the plan or the clock. None for other promises.
+    fn arrival_late_s(&self, lot: &Booking, now: i64) -> Option<i64> {
         if !self.promises_arrival(&lot.order, Some(lot.id)) {
             return None;
         }
 
-        let is_awaited = lot.is_open() || self.parts_legs(lot.id).any(|leg| leg.sent_at == 0);
         let ready_at = lot.completes_at().unwrap_or(0).max(floor_tick(now));
         let late_s = self.handed_over_at(&lot.order, Some(lot.id), ready_at) - lot.promise.by;
-        Some(if is_awaited { late_s.max(0) } else { 0 })
+        Some(if self.awaits_dispatch(lot) { late_s.max(0) } else { 0 })
     }
 }

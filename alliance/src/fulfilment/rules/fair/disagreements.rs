@@ -394,12 +394,13 @@ impl State {
         }
     }
 
-    /// Whether a lot's new charges wait, because a disagreement decides how many pieces they are for.
+    /// Whether a lot's new charges wait: for its delivery, or for a disagreement about its pieces.
     pub fn withholds_charges(&self, lot: BookingId) -> bool {
         let mut all = self.outcome_record(lot).into_iter().flat_map(|outcome| &outcome.disagreements);
         // A remake earns what the other lots leave of the promise.
         let is_remake = || self.bookings().get(&lot).is_some_and(|lot| lot.is_remake);
         all.any(|found| self.is_withholding(found) && (found.lot == lot || is_remake()))
+            || self.is_undelivered(lot)
     }
 
     /// Whether a disagreement keeps its lot's new charges from being posted.

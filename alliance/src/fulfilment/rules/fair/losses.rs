@@ -71,6 +71,7 @@ impl State {
             self.refund_lost_work(lot, (pieces, pieces), &payer);
             return Ok(());
         }
+        self.post_undelivered(lot.id);
         let spent_fen = self.spent_on_lot_fen(lot);
         let reason = DisturbanceCause::PiecesLost.message().to_string();
         let what = Happening::Scrapped { booking: lot.id, operation: k, pieces_scrapped: pieces, reason };

@@ -30,6 +30,7 @@ mod pay;
 mod progress;
 mod rejoining;
 mod remakes;
+mod setups;
 mod shipments;
 mod splitting;
 mod steps;

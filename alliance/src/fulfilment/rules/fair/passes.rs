@@ -45,6 +45,7 @@ impl State {
                 // Cancelling an open lot as the operator is never refused.
                 let _ = self.drop_remake(t, lot.id, summary);
             }
+            self.settle_outlays(t, &lot);
             self.limit_pay(t, &lot);
             self.attribute_disturbance(t, &lot);
             let subject = t.lot_mut(lot.id).id;

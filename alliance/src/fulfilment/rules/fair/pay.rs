@@ -99,6 +99,7 @@ impl State {
         let mut due = Due::default();
         self.add_work(t, lot, &mut due);
         self.add_losses(lot, &mut due);
+        self.add_setups(lot, &mut due);
         if lot.id == t.booking {
             self.add_late_credit(t, &mut due);
         }
@@ -189,6 +190,17 @@ impl State {
                 let fen = self.loss_value_fen(lot, loss.operation, loss.pieces.into(), !loss.is_unworked);
                 due.add(loss.operation, PaymentCause::Loss, &member, fen, loss.pieces.into());
                 due.add(loss.operation, PaymentCause::Loss, &loss.payer, -fen, loss.pieces.into());
+            }
+        }
+    }
+
+    fn add_setups(&self, lot: &Booking, due: &mut Due) {
+        for k in (1..lot.steps.len() as u32).filter(|_| self.has_outlays(lot.id)) {
+            let Some(earned) = self.earnings(lot, k) else { continue };
+
+            for owed in self.setup_shares(lot, k).into_iter().filter(|owed| owed.payer != earned.member) {
+                due.add(k, PaymentCause::Loss, &earned.member, owed.fen, owed.pieces);
+                due.add(k, PaymentCause::Loss, &owed.payer, -owed.fen, owed.pieces);
             }
         }
     }
@@ -305,7 +317,11 @@ impl State {
     /// Whether the buyer pays no fee for freeing its time now; None under the basic rules.
     pub(crate) fn waives_fee(&self, id: BookingId) -> Option<bool> {
         let t = self.fair_traveller(id)?;
-        let is_in_doubt = self.awaits_buyer(id) || self.lots(&id).iter().any(|lot| lot.is_in_doubt(self.now));
+        let is_doubtful = |lot: &Arc<Booking>| match self.has(Feature::DeliveryDecides) {
+            true => self.is_in_doubt(lot, self.now),
+            false => lot.is_in_doubt(self.now),
+        };
+        let is_in_doubt = self.awaits_buyer(id) || self.lots(&id).iter().any(is_doubtful);
         let has_counter = t.jobs.iter().any(|job| job.counter.is_some() && job.stage < JobStage::Finished);
         Some(has_counter || is_in_doubt && !self.is_buyers_fault(t))
     }

@@ -211,9 +211,7 @@ impl State {
                     if let Some((k, ..)) = run.filter(|_| is_ahead) {
                         state.invite_claim(t, &job.plant, k);
                     }
-                } else if job.stage < JobStage::Finished
-                    && (job.counter.is_some() || state.has_let_down(&lot, &job))
-                {
+                } else if !state.has_outlays(id) && state.forfeits_one_off_before_outlays(&lot, &job) {
                     t.jobs[j].one_off_fen = job.one_off_charged_fen;
                 }
             }
@@ -221,13 +219,6 @@ impl State {
             Ok(())
         };
         self.edit_traveller(id, stop).unwrap_or(Ok(()))
-    }
-
-    /// Whether a job's member has put the promise at risk, by taking back its time or by a breakdown.
-    fn has_let_down(&self, lot: &Booking, job: &Job) -> bool {
-        self.applies(BookingRule::WaivesOneOffs, lot.id)
-            && lot.at_risk()
-            && self.has_given_up(lot, &job.member)
     }
 
     /// Finishes the unreported operations before a running job, whose start shows that they were done.
@@ -317,8 +308,8 @@ impl State {
         };
         let stopped = &mut t.jobs[j];
         stopped.counter = None;
-        stopped.one_off_fen =
-            share(stopped.one_off_fen, pieces.into(), lot.order.quantity).max(stopped.one_off_charged_fen);
+        let posted_fen = if self.has_outlays(lot.id) { 0 } else { stopped.one_off_charged_fen };
+        stopped.one_off_fen = share(stopped.one_off_fen, pieces.into(), lot.order.quantity).max(posted_fen);
         let mut lots = vec![lot.id, rest];
         lots.dedup();
         for id in lots {

@@ -323,7 +323,11 @@ impl State {
         let is_own = |(lot, tracked): (&Arc<Booking>, &TrackedLot)| {
             let [own_s, others_s] =
                 [true, false].map(|own| self.delay_s(lot.id, |delay| delay.party.is_buyer() == own));
-            lot.is_open() && (own_s > others_s || outcome.fees.iter().any(|fee| fee.subject == tracked.id))
+            let has_held_up = match self.has_outlays(lot.id) {
+                true => self.is_held_up_by_buyer(lot),
+                false => own_s > others_s,
+            };
+            lot.is_open() && (has_held_up || outcome.fees.iter().any(|fee| fee.subject == tracked.id))
         };
         !fault(Fault::MissingMaterialCancelsFree) && self.lots(&t.booking).iter().zip(&t.lots).any(is_own)
     }

@@ -96,13 +96,33 @@ impl State {
     /// A setup costs the same for fewer blanks, but the bill charges an operation by its pieces. This is the rest.
     fn unshared_setup_fen(&self, lot: &Booking, bill: &LotBill, line: &Line) -> Option<i64> {
         let work = &bill.works[line.operation as usize];
-        let begun = self.worked_pieces(lot, 0);
-        let missing = Some(lot.order.quantity - begun).filter(|missing| *missing > 0)?;
-        let full_fen = work.machining.full_fen?;
+        self.setup_beyond_pieces_fen(lot, work, line, self.worked_pieces(lot, 0))
+    }
 
-        let unpaid_fen =
-            work.rates.as_ref()?.metered_fen(&work.usage?) - share(full_fen, begun, lot.order.quantity);
-        Some(unpaid_fen.clamp(0, share(line.most_fen.min(full_fen), missing, lot.order.quantity)))
+    /// What the pieces that were lost before an operation have cut from its setup, without VAT and fee.
+    pub(crate) fn unpaid_setup_fen(&self, lot: &Booking, k: u32) -> i64 {
+        let line = self.lines_of(lot.id).find(|line| (line.kind, line.operation) == (LineKind::Setup, k));
+        let Some((line, work)) = line.zip(self.work(lot.id, k)) else { return 0 };
+
+        let begun = self.worked_pieces(lot, 0);
+        let arrived = lot.pieces_for(k).min(begun);
+        let beyond_fen = |pieces| self.setup_beyond_pieces_fen(lot, work, line, pieces).unwrap_or(0);
+        let unpaid_fen = (beyond_fen(arrived) - beyond_fen(begun)).max(0);
+
+        lot.net_pay_fen(share(unpaid_fen, pieces_after(lot, k as usize).min(arrived), arrived))
+    }
+
+    /// The part of a finished operation's setup that its charge for so many pieces leaves unpaid.
+    fn setup_beyond_pieces_fen(&self, lot: &Booking, work: &Work, line: &Line, pieces: i64) -> Option<i64> {
+        let missing = Some(lot.order.quantity - pieces).filter(|missing| *missing > 0)?;
+        let full_fen = work.machining.full_fen?;
+        let most_fen = share(line.most_fen.min(full_fen), missing, lot.order.quantity);
+        if self.fixed_work_fen(lot, line.operation as usize, work).is_some() {
+            return Some(most_fen);
+        }
+
+        let used_fen = work.rates.as_ref()?.metered_fen(&work.usage?);
+        Some((used_fen - share(full_fen, pieces, lot.order.quantity)).clamp(0, most_fen))
     }
 }
 

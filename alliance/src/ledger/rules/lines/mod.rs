@@ -7,11 +7,17 @@ mod pricing;
 mod sums;
 
 use super::charges::{Pass, promised, room_fen};
+use crate::base::features::Feature;
 use crate::ledger::*;
+use crate::orders::booking::Booking;
 use crate::orders::lots::Whole;
 use crate::state::{Regime, State};
 
 impl State {
+    fn has_charges_to_come(&self, lot: &Booking) -> bool {
+        lot.is_open() || self.has(Feature::DeliveryDecides) && self.ask_withholds_charges(lot.id)
+    }
+
     pub(super) fn settle_with_lines(
         &mut self,
         whole: Whole<'_>,
@@ -37,7 +43,7 @@ impl State {
         self.post_lines(whole, bill);
         self.settle_delay(whole, bill, regime);
 
-        bill.committed_fen = match whole.lots.iter().any(|lot| lot.is_open()) {
+        bill.committed_fen = match whole.lots.iter().any(|lot| self.has_charges_to_come(lot)) {
             true => {
                 (promise.price_fen - bill.charged_fen() - self.posted_lines(id, |_| true).gross_fen).max(0)
             }

@@ -1,5 +1,6 @@
 //! Deriving a booking's lines, and dividing the promised price among them.
 
+use crate::base::features::Feature;
 use crate::ledger::*;
 use crate::orders::agreement::{Line, LineKind};
 use crate::orders::booking::{Booking, Status};
@@ -87,7 +88,7 @@ impl State {
             if lot.is_remake {
                 supplies.iter_mut().for_each(|line| line.most_fen = remade_fen(whole, lot, line, &lines));
             } else {
-                ordered.work_fen += budget.work_fen;
+                ordered.work_fen += self.remade_work_fen(billed, budget.work_fen);
                 ordered.supplies_fen += budget.supplies_fen;
             }
 
@@ -99,6 +100,16 @@ impl State {
         lines.extend(self.overtime_lines(whole));
         lines.extend(self.ask_one_off_lines(whole));
         lines
+    }
+
+    /// What a lot's work counts for its remakes: what it costs, and not the maximum that it did not need.
+    fn remade_work_fen(&self, bill: &LotBill, budget_fen: i64) -> i64 {
+        if !self.has(Feature::SeparateAmounts) {
+            return budget_fen;
+        }
+
+        let cost_fen: i64 = bill.charges().map(|charge| charge.full_fen.unwrap_or(charge.quoted_fen)).sum();
+        cost_fen.min(budget_fen)
     }
 
     fn work_lines(&self, lot: &Booking, bill: &LotBill) -> Vec<Line> {
@@ -124,9 +135,13 @@ impl State {
         lines
     }
 
-    /// None at a fixed price, which includes the setup.
+    /// None at a fixed price, which includes the setup, unless pieces are missing to pay for it.
     fn setup_fen(&self, lot: &Booking, k: usize, work: &Work) -> Option<i64> {
-        let rates = work.rates.as_ref().filter(|_| self.fixed_work_fen(lot, k, work).is_none())?;
+        let lacks_pieces = lot.pieces_for(k as u32).min(self.worked_pieces(lot, 0)) < lot.order.quantity;
+        let has_line =
+            lacks_pieces && self.has(Feature::CausesPay) || self.fixed_work_fen(lot, k, work).is_none();
+
+        let rates = work.rates.as_ref().filter(|_| has_line)?;
         let operation = &lot.order.route[k];
         let changeover_s =
             self.stations().get(&rates.owner.machine)?.machine.longest_changeover_s(&operation.setup_family);

@@ -433,8 +433,8 @@ fn parts_that_are_made_on_time_are_late_if_they_arrive_late() {
         shop.book(line(), &[("a", tuesday(9))]);
         shop.make(0);
         shop.until(THURSDAY - early_s);
-        let late_s = shop.alliance.state.arrival_late_s(shop.alliance.booking(&first()), shop.alliance.now);
-        assert_eq!(late_s, Some(if early_s == HOUR { 17 * HOUR } else { 0 }));
+        let late_s = shop.alliance.state.late_s(shop.alliance.booking(&first()), shop.alliance.now);
+        assert_eq!(late_s, if early_s == HOUR { 17 * HOUR } else { 0 });
 
         shop.send_parts();
         shop.wait(if is_signed_at_once { 0 } else { 2 * DAY });

@@ -210,7 +210,7 @@ impl Planner {
     }
 
     async fn quote(&mut self, order: &Order) -> Result<Offers, Failure> {
-        let now = self.clock.now_s();
+        let now = super::local_quotes::quoted_at(self.clock);
         let speculative = self.speculative().await?;
         Ok(speculative.quote(order, now)?)
     }

@@ -1,5 +1,6 @@
 //! The search with all its strategies, through its callers, under the recommended preset.
 
+mod agreements;
 mod balance;
 mod changes;
 mod combinations;

@@ -116,11 +116,19 @@ fn one_order_gets_the_same_date_and_price_by_every_way_in() {
 
         let flexible =
             |option: &PlacementOption| Deal { by: option.promised_by.max(order.due), ..Deal::of(option) };
-        let quoted: Vec<Deal> = quote(alliance, order).iter().map(flexible).collect();
-        assert!(quoted.contains(&expected), "{case}: {quoted:?} lack {expected:?}");
+        let options = quote(alliance, order);
+        let beats = |option: &&PlacementOption| {
+            flexible(option).by <= expected.by && option.price_fen() < expected.fen
+        };
+        let better: Vec<&PlacementOption> = options.iter().filter(beats).collect();
+
+        // Other work moves for an order that is on time only if its buyer chooses the speed.
+        let is_rushed =
+            |option: &&PlacementOption| !option.layout.moves.is_empty() && expected.by == order.due;
+        assert!(better.iter().all(is_rushed), "{case}: {better:?} beat {expected:?}");
         assert!(
-            quoted.iter().all(|it| it.by > expected.by || it.fen >= expected.fen),
-            "{case}: {quoted:?} {expected:?}"
+            !better.is_empty() || options.iter().any(|it| flexible(it) == expected),
+            "{case}: {expected:?}"
         );
 
         let request = Request { id: "row".into(), method: String::new(), fingerprint: 0 };
@@ -181,6 +189,23 @@ fn if_any_due_date_gets_a_promise_by_a_time_so_does_that_due_date() {
 
         for due in dues.into_iter().chain([soonest, soonest + HOUR]).filter(|due| *due >= soonest) {
             assert_eq!(promise(due), due, "{case}: the soonest promise is {soonest}");
+        }
+    });
+}
+
+#[test]
+fn the_fastest_option_is_the_fastest_whatever_the_due_date() {
+    for_all(|alliance, order, case| {
+        let options = |due| quote(alliance, &Order { due, ..order.clone() });
+        let soonest = |options: &[PlacementOption]| options.iter().map(|it| it.promised_by).min().unwrap();
+        let (urgent, patient) = (options(time(0, 9)), options(time(40, 17)));
+        assert!(soonest(&patient) <= soonest(&urgent) + 1800, "{case}");
+
+        for (option, other) in patient.iter().flat_map(|it| patient.iter().map(move |other| (it, other))) {
+            let has_advantage = option.promised_by < other.promised_by
+                || option.price_fen() <= other.price_fen()
+                || option.candidate.carbon.total_g() < other.candidate.carbon.total_g();
+            assert!(has_advantage, "{case}");
         }
     });
 }

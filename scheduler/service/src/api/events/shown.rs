@@ -36,6 +36,12 @@ pub(super) fn event(state: &State, item: &FeedItem) -> Option<v1::FeedEvent> {
         event.reference.clone_from(&item.reference);
     }
 
+    let lot = item.booking.and_then(|id| state.bookings().get(&id)).filter(|_| !event.reference.is_empty());
+    if let Some(details) = lot.and_then(|lot| lot.order.details.as_ref()) {
+        event.line.clone_from(&details.line);
+        event.part.clone_from(&details.part);
+    }
+
     if !may_see(state.viewer(), item) {
         let summary = msg!("event-action-needed", "It is your turn");
         return Some(v1::FeedEvent {

@@ -76,7 +76,9 @@ impl List {
     /// The planned rows that are neither booked nor refused yet.
     pub(super) fn pending(&self) -> Vec<Item> {
         let content = self.content();
-        content.items.iter().filter(|item| content.rows[item.row].option.is_some()).cloned().collect()
+        let pending = content.items.iter().filter(|item| content.rows[item.row].option.is_some());
+
+        pending.map(|item| item.clone().booking_once(content.head.unique_reference)).collect()
     }
 
     pub(super) fn summary(&self) -> v1::OrderList {

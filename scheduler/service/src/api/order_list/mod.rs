@@ -47,6 +47,7 @@ pub(super) async fn plan(
         name: request.name,
         status: v1::OrderListStatus::Planning.into(),
         created_at_s: core.clock.now_s(),
+        unique_reference: request.unique_reference,
         commercial_terms: rows::commercial_terms(&core),
         ..Default::default()
     };

@@ -7,6 +7,8 @@ use crate::wire::{Mapped as _, booking as wire};
 use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::encoding::checksum;
 use millpool_alliance::lots::Whole;
+use millpool_alliance::references::OrderLine;
+use millpool_alliance::refusal::text;
 use millpool_alliance::{Reason, Refusal, Reply, State, Terms};
 use millpool_messages::msg;
 use millpool_proto::v1;
@@ -102,6 +104,13 @@ pub(super) async fn read(
             Err(Refusal::new(Reason::WrongStatus, message))
         }
     }
+}
+
+/// Refuses an order that has no reference, or whose reference and line its buyer has booked.
+pub(super) fn unbooked(state: &State, buyer: &Caller, item: Item) -> Result<Item, Refusal> {
+    text("order.reference", item.order.reference.trim(), 1, REFERENCE_LENGTH_MAX)?;
+    state.check_unique_reference(&buyer.id, &OrderLine::of(&item.order))?;
+    Ok(item)
 }
 
 /// Replaces a row's preview by its booking or its refusal.

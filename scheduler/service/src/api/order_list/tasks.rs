@@ -70,6 +70,8 @@ pub(super) async fn plan(core: Core, list: Arc<List>, orders: Vec<v1::ListedOrde
 /// The orders to plan. Those that are invalid or already booked get their result here.
 async fn read(core: &Core, list: &List, orders: &[v1::ListedOrder], terms: &Terms) -> Vec<Item> {
     let (state, mut items) = (core.applied(), Vec::new());
+    let is_unique = list.content().head.unique_reference;
+
     for (row, listed) in orders.iter().enumerate() {
         tokio::task::yield_now().await;
         if let Some(first) = rows::booked_earlier(&state, &list.owner, listed) {
@@ -78,7 +80,11 @@ async fn read(core: &Core, list: &List, orders: &[v1::ListedOrder], terms: &Term
             rows::conclude(&state, row, first.as_ref());
             continue;
         }
-        match rows::read(core, &list.owner, row, listed, terms).await {
+
+        let read = rows::read(core, &list.owner, row, listed, terms).await;
+        match read
+            .and_then(|item| if is_unique { rows::unbooked(&state, &list.owner, item) } else { Ok(item) })
+        {
             Ok(item) => items.push(item),
             Err(refusal) => rows::conclude(&state, &mut list.content().rows[row], Err(&refusal)),
         }

@@ -261,7 +261,7 @@ fn pool_bar(state: &State, caller: &Caller, occupation: &Occupation) -> Option<v
         running: occupation.phase == Phase::Running,
         due_s: lot.promise.by,
         quantity: order.quantity,
-        late: lot.is_in_doubt(state.now()),
+        late: state.is_in_doubt(lot, state.now()),
         ..Default::default()
     })
 }

@@ -242,7 +242,9 @@ impl Question<'_> {
         plant_ids: &[String],
     ) -> Result<Vec<NewEnquiry>, Refusal> {
         let chosen: Vec<PlantId> = Mapped::read(plant_ids.to_vec())?;
-        let order = read_question(core, buyer, Some(as_finished_part(self.row.order.clone())))?;
+        let mut asked = as_finished_part(self.row.order.clone());
+        asked.details.get_or_insert_default().line.clone_from(&self.row.key);
+        let order = read_question(core, buyer, Some(asked))?;
         order::check_contact(&order)?;
 
         let quantities = if self.named.is_empty() {

@@ -38,6 +38,11 @@ pub(super) async fn list(
 
     let mut ids: Vec<&str> =
         stored::heads_of(&state, DocumentKind::Purchase, &caller).map(|(key, _)| key.name.as_str()).collect();
+    if !request.number.is_empty() {
+        let found = Purchase::with_number(&state, &caller, &request.number);
+        ids.retain(|id| found.iter().any(|it| it == id));
+    }
+
     ids.sort_by_cached_key(|id| stored::newest_first(id));
     let (page, next_page_token) = paged(ids.into_iter(), &request.page, |id| stored::newest_first(id))?;
 

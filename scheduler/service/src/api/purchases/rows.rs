@@ -2,6 +2,7 @@
 
 use crate::api::Core;
 use crate::api::enquiry_view::View;
+use crate::api::quotations::line_key;
 use crate::api::quotations::purchase::{Purchase, has_status};
 use crate::api::quotations::row_enquiries::{self, counts_for, is_of, is_open_or_booked, with_answer};
 use crate::wire::booking as wire;
@@ -19,6 +20,8 @@ pub(super) struct Row<'a> {
     state: &'a State,
     pub(super) saved: &'a v1::PurchaseRow,
     pub(super) order: v1::Order,
+    /// The line of its enquiries.
+    pub(super) key: String,
     /// Those that ask for what the row says now.
     pub(super) enquiries: Vec<Arc<Enquiry>>,
     /// The others.
@@ -52,6 +55,7 @@ impl<'a> Row<'a> {
                 state,
                 saved,
                 order: saved.order.clone().unwrap_or_default(),
+                key: line_key::new(&purchase.content.id, saved.id).id,
                 enquiries,
                 outdated,
                 run_out,

@@ -24,6 +24,7 @@ use tonic::Status;
 /// Most purchases of one company.
 const PURCHASES_MAX: usize = 500;
 const FORM_BYTES_MAX: i64 = 16 << 10;
+const NUMBER_LENGTH_MAX: usize = 100;
 const PART_LENGTH_MAX: usize = 100;
 const DEFAULT_DUE_S: i64 = 14 * DAY_S;
 
@@ -38,10 +39,14 @@ pub(in crate::api) async fn save(
 
     detached(async move {
         let _lock = lock;
+        let is_unique = request.unique_number;
         let id = if sent.id.is_empty() {
-            create(&core, &caller, &request.request_id, sent).await?
+            create(&core, &caller, &request.request_id, sent, is_unique).await?
         } else {
             let old = Purchase::load(&core.applied(), &caller, &sent.id)?;
+            if is_unique {
+                check_unique_number(&core, &caller, &sent)?;
+            }
             replace(&core, &old, sent).await?;
             old.content.id
         };
@@ -54,7 +59,7 @@ pub(in crate::api) async fn save(
 
 /// A purchase within its limits, without what only the server sets.
 fn checked(mut sent: v1::Purchase) -> Result<v1::Purchase, Refusal> {
-    text("purchase.number", &sent.number, 0, 100)?;
+    text("purchase.number", &sent.number, 0, NUMBER_LENGTH_MAX)?;
     check_note("purchase.note", &sent.note)?;
     within("purchase.rows (count)", sent.rows.len() as i64, 0, LINES_MAX as i64)?;
 
@@ -89,6 +94,17 @@ fn check_row(field: &str, row: &v1::PurchaseRow, earlier: &[v1::PurchaseRow]) ->
         return Err(Refusal::of_field(Reason::InvalidField, &format!("{field}.id"), row.id, accepted));
     }
 
+    let line = buyers_line(row);
+    if !line.is_empty() && earlier.iter().any(|other| buyers_line(other) == line) {
+        let accepted = msg!("accepted-purchase-row-line", "a line that no other row has");
+        return Err(Refusal::of_field(
+            Reason::InvalidField,
+            &format!("{field}.order.details.line"),
+            line,
+            accepted,
+        ));
+    }
+
     within(format!("{field}.quantities (count)"), quantities(row).len() as i64, 0, QUANTITIES_MAX as i64)?;
     within(
         format!("{field}.order.details.drawings (count)"),
@@ -100,18 +116,33 @@ fn check_row(field: &str, row: &v1::PurchaseRow, earlier: &[v1::PurchaseRow]) ->
     read_objective(row.objective).map(drop)
 }
 
+fn buyers_line(row: &v1::PurchaseRow) -> &str {
+    let details = row.order.as_ref().and_then(|order| order.details.as_ref());
+    details.map_or("", |details| millpool_proto::own_line(details.line.trim()))
+}
+
 fn files(row: &v1::PurchaseRow) -> &[v1::Drawing] {
     row.order.as_ref().and_then(|order| order.details.as_ref()).map_or(&[], |details| &details.drawings)
 }
 
 /// Returns the id of the purchase that this request has created, now or before.
-async fn create(core: &Core, buyer: &Caller, request_id: &str, sent: v1::Purchase) -> Result<String, Status> {
+async fn create(
+    core: &Core,
+    buyer: &Caller,
+    request_id: &str,
+    sent: v1::Purchase,
+    is_unique: bool,
+) -> Result<String, Status> {
     let request_id = key(path::SavePurchase, request_id, &sent)?.id;
     let state = core.applied();
     let earlier = stored::heads_of(&state, DocumentKind::Purchase, buyer)
         .find(|(_, head)| head.request_id == request_id);
     if let Some((key, _)) = earlier {
         return Ok(key.name.clone());
+    }
+
+    if is_unique {
+        check_unique_number(core, buyer, &sent)?;
     }
 
     make_room(core, buyer).await?;
@@ -124,6 +155,20 @@ async fn create(core: &Core, buyer: &Caller, request_id: &str, sent: v1::Purchas
 
     store_next_revision(core, merged(core, &empty, sent)?).await?;
     Ok(id)
+}
+
+fn check_unique_number(core: &Core, buyer: &Caller, sent: &v1::Purchase) -> Result<(), Status> {
+    text("purchase.number", sent.number.trim(), 1, NUMBER_LENGTH_MAX).map_err(|refusal| refused(&refusal))?;
+
+    let mut found = Purchase::with_number(&core.applied(), buyer, &sent.number).into_iter();
+    let Some(purchase_id) = found.find(|id| *id != sent.id) else { return Ok(()) };
+
+    let accepted = msg!(
+        "accepted-purchase-number-unique",
+        "a number that no other purchase has; this one is purchase {purchase_id}",
+        purchase_id
+    );
+    Err(refused(&Refusal::of_field(Reason::AlreadyExists, "purchase.number", &sent.number, accepted)))
 }
 
 /// At the limit, deletes the oldest purchase that has nothing left to book.
@@ -176,6 +221,12 @@ async fn replace(core: &Core, old: &Purchase, sent: v1::Purchase) -> Result<(), 
 fn merged(core: &Core, old: &Purchase, sent: v1::Purchase) -> Result<Purchase, Status> {
     let mut rows = sent.rows;
     for row in &mut rows {
+        // The web app does not send the line that an ERP has set.
+        if let Some(saved) = old.row(row.id).filter(|_| buyers_line(row).is_empty()) {
+            let details = row.order.get_or_insert_default().details.get_or_insert_default();
+            details.line = buyers_line(saved).to_owned();
+        }
+
         let known = old.row(row.id).and_then(|it| it.order.as_ref());
         fill_defaults(
             row.order.get_or_insert_default(),

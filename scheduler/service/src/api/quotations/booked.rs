@@ -22,7 +22,8 @@ fn add_unrecorded(state: &State, saved: &mut Saved) {
             line.booking = purchase.row(line.row_id).and_then(|row| row.booking.clone());
         } else if line.booking.is_none() {
             let all = state.bookings_of(&saved.owner.id, BookingId::numbered(0));
-            line.booking = line_key::booking(state, &saved.owner, &line_key::new(number, position), all);
+            let key = line_key::new(number, position);
+            line.booking = line_key::booking(state, &saved.owner, &key, &key.id, all);
         }
     }
 }

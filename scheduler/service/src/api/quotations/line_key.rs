@@ -1,4 +1,5 @@
-//! The idempotency key of a quotation's line or a purchase's row. Its id is also the booking's `details.line`.
+//! The idempotency key of a quotation's line or a purchase's row. Its id is also the booking's
+//! `details.line`, unless the row has the buyer's own.
 
 use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::lots::Whole;
@@ -10,22 +11,31 @@ use std::sync::Arc;
 const METHOD: &str = "/millpool.v1.QuotationService/BookQuotation";
 
 /// `position` counts from 1.
-pub(super) fn new(document: &str, position: u32) -> Request {
+pub(in crate::api) fn new(document: &str, position: u32) -> Request {
     Request { id: format!("{document}/{position}"), method: METHOD.to_owned(), fingerprint: 0 }
 }
 
-/// The booking in a key's idempotency record, or else the first of `candidates` that has its id.
+/// The line under which a row is booked, given what its order says.
+pub(super) fn line(stated: &str, key: &Request) -> String {
+    match millpool_proto::own_line(stated.trim()) {
+        "" => key.id.clone(),
+        own => own.to_owned(),
+    }
+}
+
+/// The booking in a key's idempotency record, or else the first of `candidates` that has the `line`.
 pub(super) fn booking<'a>(
     state: &State,
     owner: &Caller,
     key: &Request,
+    line: &str,
     mut candidates: impl Iterator<Item = &'a Arc<Booking>>,
 ) -> Option<v1::LineBooking> {
-    let has_id =
-        |lot: &&Arc<Booking>| lot.order.details.as_ref().is_some_and(|details| details.line == key.id);
+    let has_line =
+        |lot: &&Arc<Booking>| lot.order.details.as_ref().is_some_and(|details| details.line.trim() == line);
     let lots = match state.answered(owner, Some(key)) {
         Some(Ok((reply, _))) => reply.lots().to_vec(),
-        _ => state.lots(&candidates.find(has_id)?.id),
+        _ => state.lots(&candidates.find(has_line)?.id),
     };
 
     let whole = Whole::of(&lots)?;

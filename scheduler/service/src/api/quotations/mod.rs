@@ -4,7 +4,7 @@
 
 mod booked;
 mod choosing;
-mod line_key;
+pub(super) mod line_key;
 pub(super) mod ordering;
 pub(super) mod pricing;
 pub(super) mod purchase;

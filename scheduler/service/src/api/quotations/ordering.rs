@@ -3,7 +3,7 @@
 
 use super::choosing::{Opened, Wanted};
 use super::pricing::{self, Cell};
-use super::{LINES_MAX, booked, header, stored};
+use super::{LINES_MAX, booked, header, line_key, stored};
 use crate::api::background::detached;
 use crate::api::status::{failure, refused};
 use crate::api::{Core, order};
@@ -119,11 +119,16 @@ async fn book_locked(
         let option = offer.option.clone().unwrap_or_default();
         let limits = read_limits(&option, line.objective, terms).map_err(|refusal| refused(&refusal))?;
         let key = line.key.clone();
-        match read_order(core, buyer, addressed(line.order.clone(), &key.id, request)).await? {
+        let stated = line.order.details.as_ref().filter(|_| opened.purchase.is_some());
+        let line_id = line_key::line(stated.map_or("", |details| &details.line), &key);
+        let is_buyers_line = line_id != key.id;
+
+        match read_order(core, buyer, addressed(line.order.clone(), &line_id, request)).await? {
             Ok(order) => {
                 let lots = pricing::read_lots(&option, &order).unwrap_or_default();
                 let claims = crate::wire::Mapped::read(option.overtime).unwrap_or_default();
-                items.push(Item::new(line.index, key, Arc::new(order), limits, lots).with_overtime(claims));
+                let item = Item::new(line.index, key, Arc::new(order), limits, lots);
+                items.push(item.with_overtime(claims).booking_once(is_buyers_line));
             }
             Err(refusal) => _ = refusals.insert(line.index, refusal),
         }

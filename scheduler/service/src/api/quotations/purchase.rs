@@ -8,10 +8,10 @@ use millpool_alliance::booking::Status as BookingStatus;
 use millpool_alliance::command::Caller;
 use millpool_alliance::documents::DocumentKind;
 use millpool_alliance::refusal::text;
-use millpool_alliance::{BookingId, Reason, Refusal, State};
+use millpool_alliance::{Booking, BookingId, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::state::v1::{QuotationHead, StoredPurchase};
-use millpool_proto::v1;
+use millpool_proto::{own_line, v1};
 use prost::Message as _;
 use tonic::Status;
 
@@ -44,13 +44,31 @@ impl Purchase {
         let reference = self.reference().to_owned();
 
         for row in self.content.rows.iter_mut().filter(|row| row.booking.is_none()) {
+            let details = row.order.as_ref().and_then(|order| order.details.clone()).unwrap_or_default();
+            // Another part that has taken the buyer's line is not this row's booking.
+            let has_part =
+                |lot: &Booking| own_line(&details.line).is_empty() || lot.order.part_name().0 == details.part;
             let candidates = state.bookings_by_reference(&reference).filter(|lot| {
                 lot.buyer == self.owner.id
                     && !matches!(lot.status, BookingStatus::Expired | BookingStatus::Cancelled)
+                    && has_part(lot)
             });
-            row.booking =
-                line_key::booking(state, &self.owner, &line_key::new(&self.content.id, row.id), candidates);
+
+            let key = line_key::new(&self.content.id, row.id);
+            row.booking = line_key::booking(state, &self.owner, &key, &details.line, candidates);
         }
+    }
+
+    /// The ids of a company's purchases with this number.
+    pub(in crate::api) fn with_number(state: &State, owner: &Caller, number: &str) -> Vec<String> {
+        let has_number = |id: &&String| {
+            let document = state.documents().get(&stored::key(DocumentKind::Purchase, owner, id, MAIN_PART));
+            let stored = document.and_then(|document| StoredPurchase::decode(&document.content[..]).ok());
+            stored.and_then(|it| it.purchase).is_some_and(|it| it.number == number.trim())
+        };
+
+        let ids = stored::heads_of(state, DocumentKind::Purchase, owner).map(|(key, _)| &key.name);
+        ids.filter(has_number).cloned().collect()
     }
 
     pub(super) fn reference(&self) -> &str {
@@ -61,7 +79,7 @@ impl Purchase {
         self.content.rows.iter().find(|row| row.id == id)
     }
 
-    /// Sets the buyer's number, and gives each row's order its reference and line.
+    /// Sets the buyer's number, and gives each row's order its reference, and a line if it has none.
     pub(in crate::api) fn set_number(&mut self, field: &str, number: &str) -> Result<(), Refusal> {
         text(field, number, 0, 100)?;
         let before = self.reference().to_owned();
@@ -80,7 +98,9 @@ impl Purchase {
         for row in &mut self.content.rows {
             let order = row.order.get_or_insert_default();
             order.reference.clone_from(&reference);
-            order.details.get_or_insert_default().line = line_key::new(&self.content.id, row.id).id;
+
+            let line = &mut order.details.get_or_insert_default().line;
+            *line = line_key::line(line, &line_key::new(&self.content.id, row.id));
         }
         Ok(())
     }

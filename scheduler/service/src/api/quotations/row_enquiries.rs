@@ -1,5 +1,5 @@
 //! The enquiries of a purchase's rows. An enquiry counts for its row while both describe the same work, so nothing links them but
-//! the order's line.
+//! the row's key, which is the line of the enquiry's order.
 
 use crate::api::Core;
 use crate::api::status::failure;
@@ -81,9 +81,9 @@ pub(super) fn of_purchase(state: &State, owner: &Caller, id: &str) -> Vec<Arc<En
     with_ended(state, owner, id).into_iter().filter(|it| is_open_or_booked(state, it)).collect()
 }
 
-/// Whether an enquiry was opened for this row.
+/// Whether an enquiry of a row's purchase was opened for this row.
 pub(in crate::api) fn is_of(enquiry: &Enquiry, row: &v1::PurchaseRow) -> bool {
-    row.order.iter().flat_map(|order| &order.details).any(|details| details.line == line(enquiry))
+    line(enquiry).split_once('/').is_some_and(|(_, row_id)| row_id.parse() == Ok(row.id))
 }
 
 /// Whether it also asks for what the row says now.
