@@ -14,7 +14,7 @@ client = Client.from_env()
 order = v1.Order(reference=sys.argv[1].strip(), quantity=20, material="6061-T6", mass_g=3000,
                  size=v1.Size(x_mm=200, y_mm=120, z_mm=60), options=v1.OrderOptions(fix_plants=True),
                  route=[v1.Operation(class_name="mill", setup_s=1200, run_s_per_piece=360)],
-                 due_s=int(time.time()) + 9 * 86400)
+                 due_s=int(time.time()) + 9 * 86400, details=v1.OrderDetails(line="10"))
 options = client.quote(v1.QuoteRequest(order=order)).options
 with suppress(AlreadyExists):  # An earlier run has booked it.
     client.book(v1.BookRequest(order=order, option=options[0] if options else None, unique_reference=True))

@@ -293,6 +293,11 @@ impl State {
         held.any(|held| held.operation == operation && held.event.what.booking() == Some(id))
     }
 
+    /// Whether a third party bears a part of a booking's price.
+    pub(crate) fn ask_has_debts(&self, id: BookingId) -> bool {
+        self.traveller(id).is_some_and(|t| t.lots.iter().any(|lot| !lot.debts.is_empty()))
+    }
+
     /// Whether the fulfilment rules apply to a booking.
     pub(crate) fn ask_has_traveller(&self, id: BookingId) -> bool {
         self.traveller(id).is_some()

@@ -38,6 +38,7 @@ fn order(reference: &str) -> v1::Order {
 
     v1::Order {
         reference: reference.into(),
+        details: Some(v1::OrderDetails { line: "10".into(), ..Default::default() }),
         quantity: 20,
         material: "6061-T6".into(),
         size: Some(v1::Size { x_mm: 200, y_mm: 120, z_mm: 60 }),

@@ -87,8 +87,7 @@ impl State {
         machines: &[MachineId],
         price: Price,
     ) -> Result<Price, Refusal> {
-        let booked = old.steps.iter().flat_map(|step| &step.place).map(|place| &place.machine);
-        if booked.ne(machines) {
+        if !machines_of(old).eq(machines) {
             return Ok(price);
         }
 
@@ -105,4 +104,19 @@ impl State {
             transport_fen: paid(price.transport_fen),
         })
     }
+
+    /// What others than the buyer bear of a lot's price, if it stays on these machines for more work. The
+    /// state has the agreed rates.
+    pub(crate) fn covered_fen(&self, old: &Booking, order: &Order, machines: &[MachineId]) -> Result<i64, Refusal> {
+        if !old.order.is_within(order) || !machines_of(old).eq(machines) {
+            return Ok(0);
+        }
+
+        let promised_fen = old.promise.price.total_fen() + self.delivery_saving_fen(old);
+        Ok((self.price(&old.order, machines)?.0.total_fen() - promised_fen).max(0))
+    }
+}
+
+fn machines_of(lot: &Booking) -> impl Iterator<Item = &MachineId> {
+    lot.steps.iter().flat_map(|step| &step.place).map(|place| &place.machine)
 }

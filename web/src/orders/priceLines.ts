@@ -38,6 +38,16 @@ export function linesOf({ processingFen, setupFen, transportFen, overtimeFen, on
   ].filter(({ fen }) => fen !== 0n);
 }
 
+export function deliveryFenOf(price: Price | undefined): bigint {
+  return price?.supplies?.deliveryFen ?? 0n;
+}
+
+/** The one unit price of answers, quotations and statements. It leaves out the delivery, which parts can share. */
+export function piecePriceFen(price: Price, quantity: number): bigint {
+  const pieces = BigInt(quantity);
+  return (price.totalFen - deliveryFenOf(price) + pieces / 2n) / pieces;
+}
+
 /** The lines as part of a sentence. */
 export function linesText(lines: Line[], t: Translate, format: Format): string {
   return lines.map(({ kind, fen }) => `${lineName(kind, t).toLowerCase()} ${format.money(fen)}`).join(t(', ', '、'));
@@ -45,5 +55,5 @@ export function linesText(lines: Line[], t: Translate, format: Format): string {
 
 export function fixedPriceText(fenPerPiece: bigint, t: Translate, format: Format): string {
   const price = format.money(fenPerPiece);
-  return t(`Fixed price: ${price} per good piece`, `按件计价：每件合格品 ${price}`);
+  return t(`Fixed price for machining: ${price} per good piece`, `加工费按件计价：每件合格品 ${price}`);
 }

@@ -7,6 +7,7 @@ import { useServerText } from '../i18n/server';
 import { useFormat } from '../lib/format';
 import { joined } from '../lib/text';
 import { dayOf } from '../orders/form/units';
+import { deliveryFenOf, piecePriceFen } from '../orders/priceLines';
 import { Refusal } from '../orders/Refusal';
 import { lineTerms, termFacts } from '../orders/termFacts';
 import { PlainTable } from '../ui/PlainTable';
@@ -41,7 +42,7 @@ function Basis({ line: { order, timesSource, confirmedUntilS } }: { line: Priced
 /** Each part has a row of figures, and under it a row that says what they include. */
 function Part({ line, position }: { line: PricedLine; position: number }): ReactNode {
   const [format, words, order] = [useFormat(), useLineWords(), line.order!];
-  const { quantity, price, unitPriceFen, promisedByS, plants, refusal } = chosenOf(line);
+  const { quantity, price, promisedByS, plants, refusal } = chosenOf(line);
   return (
     <tbody>
       <tr>
@@ -52,8 +53,8 @@ function Part({ line, position }: { line: PricedLine; position: number }): React
           <b>{words.name(order)}</b>
         </td>
         <td className="number">{format.number(quantity)}</td>
-        <td className="number">{price ? format.money(unitPriceFen) : '–'}</td>
-        <td className="number">{price ? format.money(price.totalFen) : '–'}</td>
+        <td className="number">{price ? format.money(piecePriceFen(price, quantity)) : '–'}</td>
+        <td className="number">{price ? format.money(price.totalFen - deliveryFenOf(price)) : '–'}</td>
         <td className="number">{day(promisedByS)}</td>
       </tr>
       <tr>
@@ -61,7 +62,7 @@ function Part({ line, position }: { line: PricedLine; position: number }): React
           <div>{words.specification(order)}</div>
           {order.details?.note && <div>{joined(...order.details.note.split('\n'))}</div>}
           <Basis line={line} />
-          <Included order={order} tier={chosenOf(line)} />
+          <Included order={order} tier={chosenOf(line)} hasDeliveryLine />
           {refusal ? <Refusal refusal={refusal} /> : <QuotedPlants plants={plants} />}
         </td>
       </tr>
@@ -83,7 +84,7 @@ function Tiers({ lines }: { lines: PricedLine[] }): ReactNode {
           <div>
             {format.number(tier.quantity)} {t('pcs', '件')}
           </div>
-          <b>{tier.price ? format.money(tier.unitPriceFen) : t('No price', '无法报价')}</b>
+          <b>{tier.price ? format.money(piecePriceFen(tier.price, tier.quantity)) : t('No price', '无法报价')}</b>
           <div className="small-print extra">{day(tier.promisedByS)}</div>
         </>
       ),
@@ -100,12 +101,15 @@ function Tiers({ lines }: { lines: PricedLine[] }): ReactNode {
   );
 }
 
-function Totals({ basket: { totals, commercialTerms } }: { basket: PricedBasket }): ReactNode {
+function Totals({ basket: { lines, totals, commercialTerms } }: { basket: PricedBasket }): ReactNode {
   const [t, format] = [useT(), useFormat()];
   const { netFen, vatFen, totalFen, refusedLines } = totals!;
   const rate = `${format.number((commercialTerms?.vatBp ?? 0) / 100, 2)}%`;
+  const deliveryFen = lines.reduce((sum, line) => sum + deliveryFenOf(chosenOf(line).price), 0n);
+
   return (
     <dl>
+      {deliveryFen > 0n && fact(t('Delivery, with VAT', '送货费（含税）'), format.money(deliveryFen), true)}
       {fact(t('Before VAT', '不含税金额'), format.money(netFen))}
       {fact(t(`VAT (${rate})`, `税额（${rate}）`), format.money(vatFen))}
       {fact(t('Total with VAT', '价税合计'), <b>{format.money(totalFen)}</b>)}

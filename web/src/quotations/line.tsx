@@ -2,7 +2,7 @@
 
 import { Fragment, type ReactNode } from 'react';
 import { classId, useCatalogue } from '../api/catalogue';
-import type { Note, Operation, Order } from '../gen/millpool/v1/booking_pb';
+import { LineKind, type Note, type Operation, type Order } from '../gen/millpool/v1/booking_pb';
 import type { QuantityPrice, QuotedPlant } from '../gen/millpool/v1/quotation_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
@@ -63,15 +63,19 @@ export function useLineWords(): Record<'name' | 'making' | 'specification' | 'ti
 export function Included({
   order,
   tier: { price, firstArticleFen },
+  hasDeliveryLine = false,
 }: {
   order: Order;
   tier: QuantityPrice;
+  /** The page states the delivery apart from the parts. */
+  hasDeliveryLine?: boolean;
 }): ReactNode {
   const t = useT();
   const format = useFormat();
   if (!price) return null;
 
-  const lines = linesOf({ ...price, setupFen: price.setupFen - firstArticleFen });
+  const all = linesOf({ ...price, setupFen: price.setupFen - firstArticleFen });
+  const lines = all.filter(({ kind }) => !hasDeliveryLine || kind !== LineKind.DELIVERY);
   const parts = lines.map(({ kind, fen }) => `${lineName(kind, t)}\u00a0${format.money(fen)}`);
   if (firstArticleFen > 0n) parts.push(`${t('First article', '首件确认费')}\u00a0${format.money(firstArticleFen)}`);
 
@@ -83,6 +87,7 @@ export function Included({
         {order.supplies?.material &&
           t('The plant supplies the material, so you send nothing. ', '包工包料，无需发料。')}
         {order.supplies?.delivery &&
+          !hasDeliveryLine &&
           !price.supplies?.deliveryFen &&
           t('Delivery costs nothing extra. ', '不另收送货费。')}
         {left && t(`Not included: ${left}.`, `不含${left}。`)}

@@ -98,10 +98,12 @@ impl State {
         }
         let (buyer, tracked) = (t.account(), t.lot_mut(old.id));
         // Whoever bore the extra cost of a stand-in still does.
-        let is_reduced = self.applies(BookingRule::KeepsLiability, old.id)
-            && new.is_some_and(|new| new.order.is_within(&old.order));
+        let is_same_part = |new: &Arc<Booking>| {
+            new.order.is_within(&old.order) || self.has(Feature::SeparateAmounts) && old.order.is_within(&new.order)
+        };
+        let keeps_debts = self.applies(BookingRule::KeepsLiability, old.id) && new.is_some_and(is_same_part);
         *tracked = TrackedLot {
-            debts: if is_reduced { std::mem::take(&mut tracked.debts) } else { Vec::new() },
+            debts: if keeps_debts { std::mem::take(&mut tracked.debts) } else { Vec::new() },
             id: tracked.id,
             liable: Some(buyer),
             payouts: std::mem::take(&mut tracked.payouts),

@@ -21,6 +21,8 @@ use std::sync::Arc;
 struct Inherited<'a> {
     /// The state at the accepted rates, if those hold.
     rated: Option<State>,
+    /// The same for the old lots, if the order grows and a third party may bear a part of their price.
+    covering: Option<State>,
     /// The old lots.
     lots: &'a [Arc<Booking>],
     /// The new lots stay in their places.
@@ -204,8 +206,11 @@ impl State {
         let has_same_dates =
             (whole.first.order.due, whole.first.order.deadline) == (order.due, order.deadline);
         let stays_late = has_same_dates && staying.iter().any(|lot| lot.at_risk());
+        let rated = self.at_agreed_rates(whole, order);
+        let keeps_cover = rated.is_none() && self.has(Feature::SeparateAmounts) && self.ask_has_debts(whole.first.id);
         let inherited = Inherited {
-            rated: self.at_agreed_rates(whole, order),
+            rated,
+            covering: keeps_cover.then(|| self.at_agreed_rates(whole, &whole.order())).flatten(),
             lots: whole.lots,
             stays: stay > 0,
             stays_late,
@@ -405,6 +410,9 @@ impl State {
                 old.filter(|old| inherited.rated.is_some() && self.keeps_fixed_prices(old, &order, &chain))
             {
                 price = rated.price_in_place(old, &chain, price)?;
+            }
+            if let Some((old, agreed)) = old.zip(inherited.covering.as_ref()) {
+                price.processing_fen -= agreed.covered_fen(old, &order, &chain)?.min(price.processing_fen);
             }
             self.promise_supplies(id, &order, &lot.placement)?;
             let promise = Promise { by: i64::MAX, price, carbon };

@@ -185,7 +185,7 @@ fn bookings_finished_before_the_upgrade_are_billed_on_request() {
 
 #[test]
 fn a_correction_stays_within_the_share_and_takes_nothing_from_others() {
-    for (later_minutes, expected) in [(10, [45_000, 6000]), (90, [36_000, 54_000])] {
+    for (later_minutes, expected) in [(10, [45_000, 6000]), (90, [45_000, 45_000])] {
         let mut alliance = two_members(Default::default());
         let id = across(&mut alliance);
         make(&mut alliance, id, 0, 30, (1, 0));

@@ -119,10 +119,13 @@ fn print_parts(parts: &[StatementPart], output: &mut Output) -> Result<(), Failu
         "BOOKING",
         ">QUANTITY",
         ">UNIT PRICE",
+        ">DELIVERY",
+        ">LATE CREDIT",
         ">EARLIER",
         ">CNY",
         "DELIVERY NOTES",
     ]);
+    let unless_zero = |fen: i64| if fen == 0 { String::new() } else { amount(fen) };
     for part in parts {
         let mut notes: Vec<_> = part.deliveries.iter().map(|note| note.number.clone()).collect();
         notes.extend((part.pieces_unsent > 0).then(|| format!("{} not sent yet", part.pieces_unsent)));
@@ -131,14 +134,16 @@ fn print_parts(parts: &[StatementPart], output: &mut Output) -> Result<(), Failu
             part.part.clone(),
             part.booking_id.clone(),
             part.quantity.to_string(),
-            part.unit_price_fen.map(amount).unwrap_or_default(),
-            if part.earlier_fen == 0 { String::new() } else { amount(part.earlier_fen) },
+            part.piece_price_fen.or(part.unit_price_fen).map(amount).unwrap_or_default(),
+            unless_zero(part.delivery_fen),
+            unless_zero(part.late_credit_fen),
+            unless_zero(part.earlier_fen),
             amount(part.amount_fen),
             notes.join("\n"),
         ]);
     }
 
-    sheet.drop_if_empty(&["PURCHASE", "PART", "EARLIER", "DELIVERY NOTES"]);
+    sheet.drop_if_empty(&["PURCHASE", "PART", "DELIVERY", "LATE CREDIT", "EARLIER", "DELIVERY NOTES"]);
     output.sheet(&sheet)?;
     Ok(output.line("")?)
 }

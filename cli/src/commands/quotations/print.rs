@@ -23,6 +23,15 @@ pub(super) fn quotation(quotation: Option<&Quotation>, output: &mut Output) -> R
     basket(&quotation.basket.clone().unwrap_or_default(), output)
 }
 
+/// The price of one piece without delivery, as the statement shows it.
+fn piece_price_fen(tier: &QuantityPrice) -> Option<i64> {
+    let price = tier.price?;
+    let quantity = i64::from(tier.quantity);
+    let parts_fen = price.total_fen - price.supplies.map_or(0, |supplies| supplies.delivery_fen);
+
+    (parts_fen + quantity / 2).checked_div(quantity)
+}
+
 pub(super) fn basket(basket: &PricedBasket, output: &mut Output) -> Result<(), Failure> {
     let mut sheet = Sheet::new(&[
         "LINE",
@@ -44,7 +53,7 @@ pub(super) fn basket(basket: &PricedBasket, output: &mut Output) -> Result<(), F
                 part(line),
                 price.quantity.to_string(),
                 if price.chosen { "yes" } else { "" }.to_owned(),
-                price.price.map(|_| display::amount(price.unit_price_fen)).unwrap_or_default(),
+                piece_price_fen(price).map(display::amount).unwrap_or_default(),
                 amount(price),
                 display::time(price.promised_by_s, &output.clock),
                 price.plants.iter().map(|plant| plant.name.as_str()).collect::<Vec<_>>().join(" → "),

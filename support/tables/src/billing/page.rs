@@ -189,7 +189,9 @@ fn part_cells(part: &StatementPart) -> Vec<String> {
         escape(&part.booking_id).into_owned(),
         notes.join("<br>"),
         part.quantity.to_string(),
-        money(part.unit_price_fen),
+        money(part.piece_price_fen),
+        money(Some(part.delivery_fen).filter(|fen| *fen != 0)),
+        money(Some(part.late_credit_fen).filter(|fen| *fen != 0)),
         money(Some(part.earlier_fen).filter(|fen| *fen != 0)),
         money(Some(part.amount_fen)),
     ]
@@ -203,6 +205,8 @@ fn parts(statement: &Statement) -> String {
         bilingual(msg!("label-billed-notes", "Delivery notes")),
         bilingual(msg!("label-billed-quantity", "Quantity")),
         bilingual(msg!("label-billed-unit-price", "Unit price")),
+        bilingual(msg!("label-billed-delivery", "Delivery charge")),
+        bilingual(msg!("label-billed-late-credit", "Late credit")),
         bilingual(msg!("label-billed-earlier", "Billed earlier")),
         bilingual(msg!("label-billed-amount", "This month")),
     ];

@@ -184,7 +184,7 @@ fn part(part: &StatementPart, statement: &Statement, language: Language) -> Row 
         (bilingual(msg!("label-billed-quantity", "Quantity")), part.quantity.into()),
         (
             bilingual(msg!("label-billed-unit-price", "Unit price")),
-            part.unit_price_fen.map_or_else(blank, |fen| ratio(fen, 100)),
+            part.piece_price_fen.map_or_else(blank, |fen| ratio(fen, 100)),
         ),
         (bilingual(msg!("label-billed-earlier", "Billed earlier")), ratio(part.earlier_fen, 100)),
         (bilingual(msg!("label-billed-amount", "This month")), ratio(part.amount_fen, 100)),
@@ -194,6 +194,10 @@ fn part(part: &StatementPart, statement: &Statement, language: Language) -> Row 
         (bilingual(msg!("label-ledger-buyer", "Buyer")), buyer.as_str().into()),
     ];
     row.extend(heading(statement, language));
+
+    // Columns are added last, so that saved formulas keep their references.
+    row.push((bilingual(msg!("label-billed-delivery", "Delivery charge")), ratio(part.delivery_fen, 100)));
+    row.push((bilingual(msg!("label-billed-late-credit", "Late credit")), ratio(part.late_credit_fen, 100)));
     row
 }
 

@@ -35,14 +35,16 @@ function Deliveries({ part: { deliveries, piecesUnsent } }: { part: StatementPar
 function PartCell({ part, buyer }: { part: StatementPart; buyer?: string }): ReactNode {
   const t = useT();
   const { money } = useFormat();
-  const { quantity, unitPriceFen, earlierFen } = part;
+  const { quantity, piecePriceFen, deliveryFen, lateCreditFen, earlierFen } = part;
 
   return (
     <div className="billing-text">
       {titleOf(part)}
       <div className="small-print">{joined(titleOf(part) !== part.bookingId && part.bookingId, buyer)}</div>
       <div className="phone-only muted">
-        {unitPriceFen !== undefined && <div>{`${quantity} ${t('pcs', '件')} × ${money(unitPriceFen)}`}</div>}
+        {piecePriceFen !== undefined && <div>{`${quantity} ${t('pcs', '件')} × ${money(piecePriceFen)}`}</div>}
+        {deliveryFen !== 0n && <div>{`${t('Delivery charge', '送货费')} ${money(deliveryFen)}`}</div>}
+        {lateCreditFen !== 0n && <div>{`${t('Late credit', '延期赔偿')} ${money(lateCreditFen)}`}</div>}
         {earlierFen !== 0n && <div>{`${t('Billed earlier', '往月已计')} ${money(earlierFen)}`}</div>}
         <Deliveries part={part} />
       </div>
@@ -70,7 +72,10 @@ export function Parts({ statement }: { statement: Statement }): ReactNode {
     );
   }
 
-  const earlier = amountColumn<StatementPart>(t('Billed earlier', '往月已计'), (part) => part.earlierFen, true);
+  function columnIfAny(title: string, fenOf: (part: StatementPart) => bigint): Column<StatementPart>[] {
+    return parts.some((part) => fenOf(part) !== 0n) ? [amountColumn(title, fenOf, true)] : [];
+  }
+
   const columns: Column<StatementPart>[] = [
     {
       title: t('Purchase and part', '采购单号与图号'),
@@ -83,9 +88,11 @@ export function Parts({ statement }: { statement: Statement }): ReactNode {
       title: t('Unit price', '单价'),
       isExtra: true,
       isFigure: true,
-      cell: ({ unitPriceFen }) => (unitPriceFen === undefined ? '–' : format.money(unitPriceFen)),
+      cell: ({ piecePriceFen }) => (piecePriceFen === undefined ? '–' : format.money(piecePriceFen)),
     },
-    ...(parts.some(({ earlierFen }) => earlierFen) ? [earlier] : []),
+    ...columnIfAny(t('Delivery charge', '送货费'), (part) => part.deliveryFen),
+    ...columnIfAny(t('Late credit', '延期赔偿'), (part) => part.lateCreditFen),
+    ...columnIfAny(t('Billed earlier', '往月已计'), (part) => part.earlierFen),
     amountColumn(accountWords(account.kind, t).amount, (part) => part.amountFen),
     {
       title: t('Action', '操作'),

@@ -6,6 +6,7 @@ import type { PricedLine } from '../../gen/millpool/v1/quotation_pb';
 import { useT } from '../../i18n';
 import { nowS } from '../../lib/clock';
 import { useFormat } from '../../lib/format';
+import { deliveryFenOf } from '../../orders/priceLines';
 import { Refusal } from '../../orders/Refusal';
 import { chosenOf } from '../../quotations/api';
 import { useLineWords } from '../../quotations/line';
@@ -76,7 +77,7 @@ export default function Answers({ row, enquiries, line, answers }: Props): React
   function tile(plant: AskedPlant): ReactNode {
     const { plantId } = plant;
     const tier = answers.find((answer) => answer.rowId === row.id && answer.plantId === plantId)?.price;
-    const deliveryFen = tier?.price?.supplies?.deliveryFen ?? 0n;
+    const deliveryFen = deliveryFenOf(tier?.price);
     const delivery = format.money(deliveryFen);
 
     return (
@@ -90,11 +91,11 @@ export default function Answers({ row, enquiries, line, answers }: Props): React
         onChoose={() => editor.changeRow(row.key, { plantId })}
       >
         {tier?.refusal && <Refusal refusal={tier.refusal} />}
-        {deliveryFen > 0n && editor.rows.length > 1 && (
+        {deliveryFen > 0n && (
           <span className="muted">
             {t(
-              `Includes ${delivery} to deliver it alone. Parts that travel together share one delivery.`,
-              `含单独送货费 ${delivery}，合并送货只收一次`,
+              `The total includes ${delivery} to deliver it alone. Parts that travel together share one delivery.`,
+              `小计含单独送货费 ${delivery}，合并送货只收一次`,
             )}
           </span>
         )}

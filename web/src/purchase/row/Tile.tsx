@@ -2,6 +2,7 @@ import type { ReactNode } from 'react';
 import type { QuantityPrice } from '../../gen/millpool/v1/quotation_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
+import { piecePriceFen } from '../../orders/priceLines';
 
 interface Props {
   group: string;
@@ -23,7 +24,7 @@ function Price({ tier, dueS }: Pick<Props, 'tier' | 'dueS'>): ReactNode {
   return (
     <>
       <span>
-        <strong className="figure">{format.money(tier.unitPriceFen)}</strong> {t('each', '/ 件')}
+        <strong className="figure">{format.money(piecePriceFen(tier.price, tier.quantity))}</strong> {t('each', '/ 件')}
       </span>
       <span className="muted">
         {t('Total', '小计')} {format.money(tier.price.totalFen)}

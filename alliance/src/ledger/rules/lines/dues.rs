@@ -25,6 +25,13 @@ impl Due {
     }
 }
 
+/// An operation's amounts for a whole lot: what the buyer pays, or the plant's own price.
+#[derive(Clone, Copy)]
+struct Amounts {
+    setup_fen: i64,
+    whole_fen: i64,
+}
+
 /// What some of a lot's pieces cost of a line whose whole is `fen`. Only supplies depend on the pieces.
 pub(super) fn fen_for(line: &Line, fen: i64, pieces: i64, lot: &Booking) -> i64 {
     match pieces {
@@ -96,7 +103,9 @@ impl State {
     /// A setup costs the same for fewer blanks, but the bill charges an operation by its pieces. This is the rest.
     fn unshared_setup_fen(&self, lot: &Booking, bill: &LotBill, line: &Line) -> Option<i64> {
         let work = &bill.works[line.operation as usize];
-        self.setup_beyond_pieces_fen(lot, work, line, self.worked_pieces(lot, 0))
+        let paid = Amounts { setup_fen: line.most_fen, whole_fen: work.machining.full_fen? };
+
+        self.setup_beyond_pieces_fen(lot, work, line.operation, paid, self.worked_pieces(lot, 0))
     }
 
     /// What the pieces that were lost before an operation have cut from its setup, without VAT and fee.
@@ -106,23 +115,24 @@ impl State {
 
         let begun = self.worked_pieces(lot, 0);
         let arrived = lot.pieces_for(k).min(begun);
-        let beyond_fen = |pieces| self.setup_beyond_pieces_fen(lot, work, line, pieces).unwrap_or(0);
+        let own = Amounts { setup_fen: line.pay_fen, whole_fen: self.own_price_fen(lot, k, work) };
+        let beyond_fen = |pieces| self.setup_beyond_pieces_fen(lot, work, k, own, pieces).unwrap_or(0);
         let unpaid_fen = (beyond_fen(arrived) - beyond_fen(begun)).max(0);
 
         lot.net_pay_fen(share(unpaid_fen, pieces_after(lot, k as usize).min(arrived), arrived))
     }
 
     /// The part of a finished operation's setup that its charge for so many pieces leaves unpaid.
-    fn setup_beyond_pieces_fen(&self, lot: &Booking, work: &Work, line: &Line, pieces: i64) -> Option<i64> {
+    fn setup_beyond_pieces_fen(&self, lot: &Booking, work: &Work, k: u32, amounts: Amounts, pieces: i64) -> Option<i64> {
+        let Amounts { setup_fen, whole_fen } = amounts;
         let missing = Some(lot.order.quantity - pieces).filter(|missing| *missing > 0)?;
-        let full_fen = work.machining.full_fen?;
-        let most_fen = share(line.most_fen.min(full_fen), missing, lot.order.quantity);
-        if self.fixed_work_fen(lot, line.operation as usize, work).is_some() {
+        let most_fen = share(setup_fen.min(whole_fen), missing, lot.order.quantity);
+        if self.fixed_work_fen(lot, k as usize, work).is_some() {
             return Some(most_fen);
         }
 
         let used_fen = work.rates.as_ref()?.metered_fen(&work.usage?);
-        Some((used_fen - share(full_fen, pieces, lot.order.quantity)).clamp(0, most_fen))
+        Some((used_fen - share(whole_fen, pieces, lot.order.quantity)).clamp(0, most_fen))
     }
 }
 

@@ -36,9 +36,9 @@ fn manual_row(kind: LineKind) -> String {
         Cancelled::Free => "Free",
         Cancelled::Fee => "Cancellation fee",
         Cancelled::PaidIfSent => "Paid if sent",
-        Cancelled::PaidIfBought => "Paid if bought, else the fee",
+        Cancelled::PaidIfBought => "Paid if the job binds, else the fee",
         Cancelled::PaidIfFirm => "Paid if firm",
-        Cancelled::Paid => "Paid",
+        Cancelled::Paid => "Paid if the job binds",
     };
     let lost = match rule.lost {
         Lost::Share => "Good pieces' share",
@@ -64,7 +64,7 @@ fn the_manual_has_the_table_of_rules() {
 }
 
 #[test]
-fn each_line_is_charged_when_it_is_earned_at_the_booked_price() {
+fn the_lines_of_a_delivered_lot_are_charged_when_it_is_sent_at_the_booked_price() {
     let mut shop = supplied(&["a"]);
     assert_eq!(
         shop.lines(),
@@ -74,7 +74,7 @@ fn each_line_is_charged_when_it_is_earned_at_the_booked_price() {
 
     shop.list("a", 1, |list| list.delivery = None).unwrap();
     shop.make(0);
-    assert_eq!(shop.fen(["bo", "a"]), [29_000; 2]);
+    assert_eq!(shop.fen(["bo", "a"]), [0; 2]);
 
     shop.answer("a", TodoKind::Send, Action::Send);
     assert_eq!(shop.fen(["bo", "a"]), [32_000; 2]);
@@ -285,6 +285,7 @@ fn five_axis_hours_are_counted_without_their_supplies() {
 
     at(&mut shop.alliance, EIGHT, "five", started(&shop.id, 0));
     at(&mut shop.alliance, NINE, "five", made(shop.id, 0, 20, 0));
+    shop.answer("a", TodoKind::Send, Action::Send);
 
     let state = &shop.alliance.state;
     let totals = state.ledger().totals(&account("bo"), state.open_month());

@@ -3,7 +3,7 @@
 use super::*;
 use millpool_alliance::BookingId;
 use millpool_alliance::ledger::Kind;
-use millpool_alliance::ledger::detail::{Annotation, BilledPart, DeliveryNote, EntryDetail, Fact};
+use millpool_alliance::ledger::detail::{Annotation, BilledPart, ChargeKind, DeliveryNote, EntryDetail, Fact};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A machining charge that stands.
@@ -37,6 +37,9 @@ struct Folded {
     detail: Option<EntryDetail>,
     buyer_id: String,
     earlier_fen: i64,
+    delivery_fen: i64,
+    /// By entry.
+    late_credits_fen: BTreeMap<u64, i64>,
     lots: BTreeMap<u32, Lot>,
     /// By transfer.
     sent: BTreeMap<u32, Sent>,
@@ -87,6 +90,15 @@ impl Folded {
         }
 
         let Some(line) = wire::line(entry, account).filter(|_| entry.month <= month) else { return };
+        let is_late_credit = item.kind == Kind::LateCredit
+            || detail == Some(EntryDetail::Cause(ChargeKind::LateShare))
+            || item.kind == Kind::Reversal && self.late_credits_fen.contains_key(&item.refers_to);
+        if is_late_credit {
+            self.late_credits_fen.insert(entry.id, line.amount_fen);
+        } else if detail == Some(EntryDetail::Line(ChargeKind::Delivery)) {
+            self.delivery_fen += line.amount_fen;
+        }
+
         if entry.month < month {
             self.earlier_fen += line.amount_fen;
         } else if self.buyer_id.is_empty() {
@@ -142,6 +154,8 @@ impl Folded {
             buyer_id: self.buyer_id.clone(),
             amount_fen: totals.amount_fen,
             earlier_fen: self.earlier_fen,
+            delivery_fen: self.delivery_fen,
+            late_credit_fen: self.late_credits_fen.values().sum(),
             ..Default::default()
         };
 
@@ -159,8 +173,11 @@ impl Folded {
         }
 
         let quantity = i64::from(line.quantity);
-        line.unit_price_fen =
-            (line.earlier_fen + line.amount_fen + quantity / 2).checked_div_euclid(quantity);
+        let per_piece = |fen: i64| (fen + quantity / 2).checked_div_euclid(quantity);
+        let all_fen = line.earlier_fen + line.amount_fen;
+
+        line.unit_price_fen = per_piece(all_fen);
+        line.piece_price_fen = per_piece(all_fen - line.delivery_fen - line.late_credit_fen);
         line
     }
 

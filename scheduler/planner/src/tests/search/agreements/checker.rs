@@ -4,7 +4,7 @@ use super::play::Event;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Shares of an amount are rounded down.
-const ROUNDING_FEN: i64 = 20;
+pub(super) const ROUNDING_FEN: i64 = 20;
 
 /// What the parties saw of one order. The terms have no VAT and no fee.
 #[derive(Debug, Default)]
