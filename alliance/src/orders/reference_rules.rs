@@ -54,7 +54,9 @@ impl State {
     pub fn check_unique_reference(&self, buyer: &PrincipalId, wanted: &OrderLine) -> Result<(), Refusal> {
         let OrderLine { reference, line, .. } = wanted;
         let first = self.bookings_by_reference(reference).find(|lot| {
-            lot.buyer == *buyer && lot.status != Status::Expired && line_of(&lot.order) == line.trim()
+            let is_void =
+                lot.status == Status::Expired || lot.status == Status::Cancelled && !wanted.counts_cancelled;
+            lot.buyer == *buyer && !is_void && line_of(&lot.order) == line.trim()
         });
         let Some(first) = first else { return Ok(()) };
 
@@ -92,9 +94,16 @@ pub struct OrderLine {
     pub part: String,
     /// How many.
     pub quantity: i64,
+    /// A cancelled booking keeps the line, so that a program that restarts does not order it again.
+    pub counts_cancelled: bool,
 }
 
 impl OrderLine {
+    /// The same for a buyer who can see that its earlier booking was cancelled.
+    pub fn unless_cancelled(self) -> OrderLine {
+        OrderLine { counts_cancelled: false, ..self }
+    }
+
     /// The line that an order books.
     pub fn of(order: &Order) -> OrderLine {
         OrderLine {
@@ -102,6 +111,7 @@ impl OrderLine {
             line: line_of(order).to_owned(),
             part: order.part_name().0.to_owned(),
             quantity: order.quantity,
+            counts_cancelled: true,
         }
     }
 }

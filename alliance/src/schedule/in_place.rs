@@ -107,7 +107,12 @@ impl State {
 
     /// What others than the buyer bear of a lot's price, if it stays on these machines for more work. The
     /// state has the agreed rates.
-    pub(crate) fn covered_fen(&self, old: &Booking, order: &Order, machines: &[MachineId]) -> Result<i64, Refusal> {
+    pub(crate) fn covered_fen(
+        &self,
+        old: &Booking,
+        order: &Order,
+        machines: &[MachineId],
+    ) -> Result<i64, Refusal> {
         if !old.order.is_within(order) || !machines_of(old).eq(machines) {
             return Ok(0);
         }

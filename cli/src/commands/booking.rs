@@ -25,7 +25,7 @@ use std::path::{Path, PathBuf};
 #[derive(Args, Debug)]
 #[command(after_help = "\
 By default, this books an option that meets the due date, at the lowest price or up to 50 % more if that avoids a \
-queue; --cheapest always takes the lowest price. If no option meets the due date, it books the cheapest that meets \
+queue; --cheapest takes the lowest price in free time. If no option meets the due date, it books the cheapest that meets \
 --by, or weighs price against delay if --by is not given. With a saved quote it books the option marked cheapest, \
 which may be late. A saved option is booked as quoted while its time is still free; otherwise it is rescheduled, but \
 never later or at a higher price than quoted.

@@ -99,7 +99,8 @@ impl State {
         let (buyer, tracked) = (t.account(), t.lot_mut(old.id));
         // Whoever bore the extra cost of a stand-in still does.
         let is_same_part = |new: &Arc<Booking>| {
-            new.order.is_within(&old.order) || self.has(Feature::SeparateAmounts) && old.order.is_within(&new.order)
+            new.order.is_within(&old.order)
+                || self.has(Feature::SeparateAmounts) && old.order.is_within(&new.order)
         };
         let keeps_debts = self.applies(BookingRule::KeepsLiability, old.id) && new.is_some_and(is_same_part);
         *tracked = TrackedLot {

@@ -252,7 +252,7 @@ impl State {
             self.requote(id, times.operation, fen);
         }
         let processing_fen = &mut lot.promise.price.processing_fen;
-        *processing_fen -= extra_fen.clamp(0, unused_fen.min(*processing_fen));
+        *processing_fen -= (extra_fen - one_off_fen).clamp(0, unused_fen.min(*processing_fen));
         self.put_booking(lot.clone());
 
         for k in times.iter().map(|times| times.operation) {

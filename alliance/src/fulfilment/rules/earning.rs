@@ -81,7 +81,12 @@ impl State {
         }
 
         let is_meant = |leg: &Transfer| {
-            if line.kind == LineKind::Delivery { leg.to.is_buyer() } else { leg.operation() >= next }
+            let is_written_off =
+                self.has(Feature::DeliveryDecides) && leg.received_at != 0 && leg.pieces_received == 0;
+            match line.kind {
+                LineKind::Delivery => leg.to.is_buyer() && !is_written_off,
+                _ => leg.operation() >= next,
+            }
         };
         is_made && t.route(lot.id).any(|leg| leg.sent_at != 0 && is_meant(leg))
     }

@@ -207,7 +207,8 @@ impl State {
             (whole.first.order.due, whole.first.order.deadline) == (order.due, order.deadline);
         let stays_late = has_same_dates && staying.iter().any(|lot| lot.at_risk());
         let rated = self.at_agreed_rates(whole, order);
-        let keeps_cover = rated.is_none() && self.has(Feature::SeparateAmounts) && self.ask_has_debts(whole.first.id);
+        let keeps_cover =
+            rated.is_none() && self.has(Feature::SeparateAmounts) && self.ask_has_debts(whole.first.id);
         let inherited = Inherited {
             rated,
             covering: keeps_cover.then(|| self.at_agreed_rates(whole, &whole.order())).flatten(),

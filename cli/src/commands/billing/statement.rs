@@ -120,7 +120,7 @@ fn print_parts(parts: &[StatementPart], output: &mut Output) -> Result<(), Failu
         ">QUANTITY",
         ">UNIT PRICE",
         ">DELIVERY",
-        ">LATE CREDIT",
+        ">CREDITS, FEES",
         ">EARLIER",
         ">CNY",
         "DELIVERY NOTES",
@@ -136,14 +136,14 @@ fn print_parts(parts: &[StatementPart], output: &mut Output) -> Result<(), Failu
             part.quantity.to_string(),
             part.piece_price_fen.or(part.unit_price_fen).map(amount).unwrap_or_default(),
             unless_zero(part.delivery_fen),
-            unless_zero(part.late_credit_fen),
+            unless_zero(part.adjustments_fen),
             unless_zero(part.earlier_fen),
             amount(part.amount_fen),
             notes.join("\n"),
         ]);
     }
 
-    sheet.drop_if_empty(&["PURCHASE", "PART", "DELIVERY", "LATE CREDIT", "EARLIER", "DELIVERY NOTES"]);
+    sheet.drop_if_empty(&["PURCHASE", "PART", "DELIVERY", "CREDITS, FEES", "EARLIER", "DELIVERY NOTES"]);
     output.sheet(&sheet)?;
     Ok(output.line("")?)
 }

@@ -10,7 +10,6 @@ use crate::requests::handle::Handle;
 use crate::requests::request::Intent;
 use crate::requests::worker;
 use millpool_alliance::command::Caller;
-use millpool_alliance::references::OrderLine;
 use millpool_alliance::{Refusal, Reply, State};
 use std::time::Duration;
 use tokio::sync::{Semaphore, SemaphorePermit};
@@ -186,7 +185,7 @@ impl Commit<'_> {
     }
 
     fn handle_for(&self, item: &Item) -> Handle {
-        self.handle.booking_once(item.is_unique.then(|| OrderLine::of(&item.order)))
+        self.handle.booking_once(item.unique.clone())
     }
 
     fn record(&mut self, row: usize, result: Result<&Reply, &Refusal>) {

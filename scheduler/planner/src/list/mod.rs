@@ -26,6 +26,7 @@ use millpool_alliance::arrange::{Layout, Lot};
 use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::encoding::checksum;
 use millpool_alliance::overtime::Claim;
+use millpool_alliance::references::OrderLine;
 use millpool_alliance::window::ceil_tick;
 use millpool_alliance::{BookingId, Command, Order, Refusal, Terms};
 use problem::Problem;
@@ -53,8 +54,8 @@ pub struct Item {
     claims: Vec<Claim>,
     /// The rows of the list that the layout moves, by the ids that they had in the trial.
     moved_rows: BTreeMap<BookingId, usize>,
-    /// It is refused if its buyer has booked its reference and line.
-    is_unique: bool,
+    /// It is refused if its buyer has booked this line.
+    unique: Option<OrderLine>,
 }
 
 /// The booking of each row that has one.
@@ -71,14 +72,14 @@ impl Item {
             layout: Layout { lots, ..Layout::default() },
             claims: Vec::new(),
             moved_rows: BTreeMap::new(),
-            is_unique: false,
+            unique: None,
         }
     }
 
-    /// Sets whether it is refused if its buyer has booked its reference and line.
+    /// Has it refused if its buyer has booked this line.
     #[doc(hidden)]
-    pub fn booking_once(self, is_unique: bool) -> Item {
-        Item { is_unique, ..self }
+    pub fn booking_once(self, unique: Option<OrderLine>) -> Item {
+        Item { unique, ..self }
     }
 
     /// Its layout with the ids that the moved rows have now; None if it has no layout, or one of them is not booked.

@@ -77,12 +77,17 @@ fn promise_early(state: View<'_>, order: &Order, ranked: &mut [PlacementOption])
     }
 }
 
-/// Drops each option that costs more than another with no later promise and no more carbon.
+/// Drops each option that another beats in date, price or carbon, and equals in the rest. At the
+/// same price, an option in free time is not dropped for one that disturbs other work.
 fn drop_beaten(options: &mut Vec<PlacementOption>) {
     let beats = |other: &PlacementOption, option: &PlacementOption| {
-        other.promised_by <= option.promised_by
-            && other.price_fen() < option.price_fen()
-            && other.candidate.carbon.total_g() <= option.candidate.carbon.total_g()
+        let [other_g, grams] = [other, option].map(|it| it.candidate.carbon.total_g());
+        let is_no_worse = other.promised_by <= option.promised_by
+            && other.price_fen() <= option.price_fen()
+            && other_g <= grams;
+        let is_sooner = other.promised_by < option.promised_by && (other.is_plain() || !option.is_plain());
+
+        is_no_worse && (other.price_fen() < option.price_fen() || other_g < grams || is_sooner)
     };
 
     let all = options.clone();

@@ -30,6 +30,7 @@ pub(super) fn is_better(context: Context<'_>, option: &PlacementOption, cheapest
 
 fn is_affordable(context: Context<'_>, option: &PlacementOption, cheapest: &PlacementOption) -> bool {
     context.rank(option).is_as_safe_as(&context.rank(cheapest))
+        && option.price_fen() <= cheapest.price_fen() + premium_max_fen(cheapest)
         && buyer_fen(context, option) <= buyer_fen(context, cheapest) + premium_max_fen(cheapest)
 }
 

@@ -17,6 +17,8 @@ const SETUPS_SAVED: i64 = 4;
 const OVERTIME_HANDICAP_S: i64 = 1800;
 /// The same for moving other work.
 pub(super) const MOVES_HANDICAP_S: i64 = 900;
+/// No option is sooner than the fastest by more than this.
+const FASTEST_WITHIN_S: i64 = 1800;
 
 /// Lots, moves and overtime that meet a request.
 #[doc(hidden)]
@@ -95,9 +97,9 @@ impl PlacementOption {
             + MOVES_HANDICAP_S * i64::from(!self.layout.moves.is_empty())
     }
 
-    /// Its soonest promise, with that handicap.
+    /// Its soonest promise, with as much of that handicap as the fastest option may be later for it.
     pub(crate) fn weighed_promise(&self) -> i64 {
-        self.forecast.safe_at + self.handicap_s()
+        self.forecast.safe_at + self.handicap_s().min(FASTEST_WITHIN_S)
     }
 
     /// Whether nobody would choose the other.

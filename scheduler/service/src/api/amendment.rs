@@ -15,6 +15,7 @@ use millpool_alliance::command::{Caller, Request as RequestKey};
 use millpool_alliance::details::Details;
 use millpool_alliance::fulfilment::Handover;
 use millpool_alliance::lots::Whole;
+use millpool_alliance::references::OrderLine;
 use millpool_alliance::{
     Booking, BookingId, Command, Operation, Order, PrincipalId, Reason, Refusal, State, Terms,
 };
@@ -150,6 +151,7 @@ impl Amendment {
         let mut amended = self.with_kept_supplies(Arc::unwrap_or_clone(requested), &current);
         self.merge_options(&current, &mut amended);
         self.merge_details(&current, &mut amended);
+        check_line(state, &whole.first.buyer, &current, &amended)?;
         state.amend_learned_times(self.id, &mut amended);
 
         Ok(Arc::new(amended))
@@ -203,6 +205,9 @@ impl Amendment {
         if self.base.is_none() {
             keep_details(&mut details, booked);
         }
+        if self.base.is_none() && details.diameter_mm == 0 && amended.size == current.size {
+            details.diameter_mm = booked.diameter_mm;
+        }
         amended.details = (details != Details::default()).then(|| Arc::new(details));
     }
 
@@ -232,6 +237,16 @@ fn buyer_of(core: &Core, caller: &Caller, id: BookingId) -> Option<PrincipalId> 
         let booking = visible(&view.state.0, caller, &id).ok()?;
         Some(booking.buyer.clone())
     })
+}
+
+/// Refuses to move a booking onto a line that another one has.
+fn check_line(state: &State, buyer: &PrincipalId, current: &Order, amended: &Order) -> Result<(), Refusal> {
+    let [old, new] = [current, amended].map(OrderLine::of);
+    if new.line.is_empty() || (old.reference.trim(), &old.line) == (new.reference.trim(), &new.line) {
+        return Ok(());
+    }
+
+    state.check_unique_reference(buyer, &new.unless_cancelled())
 }
 
 fn keep_text(requested: &mut String, booked: &str) {

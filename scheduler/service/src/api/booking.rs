@@ -41,15 +41,15 @@ pub(super) async fn book_under(
     core: Core,
     caller: Caller,
     key: RequestKey,
-    request: v1::BookRequest,
+    mut request: v1::BookRequest,
 ) -> Result<v1::BookResponse, Status> {
     let automatic = Automatic::of(request.order.as_ref());
+    let row = super::quotations::single_row::guard(&core, &caller, request.order.as_mut()).await?;
     let unique = unique_line(&request);
     let is_balanced = leaves_choice(&request);
     // This comes first, because an order that is booked already may be invalid by now.
     let checked = unique.as_ref().map_or(Ok(()), |line| check_unique(&core, &caller, line));
-    let row = super::quotations::single_row::guard(&core, &caller, request.order.as_ref()).await?;
-    let checked = row.as_ref().and_then(|row| row.refusal.clone()).map_or(checked, Err);
+    let checked = checked.and_then(|()| row.as_ref().and_then(|row| row.refusal.clone()).map_or(Ok(()), Err));
 
     let mut read = checked.and_then(|()| read_wish(&core, &caller, request));
     if let Ok((wish, ..)) = &read
@@ -91,7 +91,13 @@ fn unique_line(request: &v1::BookRequest) -> Option<OrderLine> {
     let order = request.order.as_ref().filter(|_| request.unique_reference)?;
     let v1::OrderDetails { line, part, .. } = order.details.clone().unwrap_or_default();
 
-    Some(OrderLine { reference: order.reference.clone(), line, part, quantity: order.quantity.into() })
+    Some(OrderLine {
+        reference: order.reference.clone(),
+        line,
+        part,
+        quantity: order.quantity.into(),
+        counts_cancelled: true,
+    })
 }
 
 /// Checks the applied state. The planner checks again, with the bookings in flight.

@@ -33,9 +33,34 @@ async fn save(shop: &Shop, order: v1::Order, unique_number: bool) -> Result<v1::
     let rows = vec![v1::PurchaseRow { id: 1, order: Some(order), ..Default::default() }];
     let purchase = Some(v1::Purchase { number: "PO-7".into(), rows, ..Default::default() });
 
-    let saved =
-        shop.api().save_purchase(v1::SavePurchaseRequest { request_id: fresh(), purchase, unique_number });
-    Ok(saved.await?.into_inner().purchase.unwrap())
+    let request = v1::SavePurchaseRequest { request_id: fresh(), purchase, unique_number };
+    Ok(shop.api().save_purchase(request).await?.into_inner().purchase.unwrap())
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_row_is_booked_once_by_book_and_is_free_again_after_its_hold_is_given_up() {
+    let shop = Shop::start(1).await;
+    let purchase = save(&shop, line_10("shaft"), false).await.unwrap();
+    let book = async |order: v1::Order, hold_s| {
+        let request =
+            v1::BookRequest { request_id: fresh(), order: Some(order), hold_s, ..Default::default() };
+        shop.buyer().booking().book(request).await
+    };
+
+    let booking_id = book(line_10("shaft"), 600).await.unwrap().into_inner().booking.unwrap().id;
+    let cancel = v1::CancelBookingRequest { request_id: fresh(), booking_id, reason: String::new() };
+    shop.buyer().booking().cancel_booking(cancel).await.unwrap();
+    assert!(shop.book(shop.offers(&purchase.id, vec![]).await).await.unwrap()[0].booking.is_some());
+
+    // The order of an enquiry has the row's key as its line.
+    let mut answered = line_10("shaft");
+    answered.details.as_mut().unwrap().line = format!("{}/1", purchase.id);
+    for order in [line_10("shaft"), answered] {
+        assert_eq!(refusal(book(order, 0).await), "ALREADY_EXISTS order.details.line");
+    }
+
+    let more = save(&shop, v1::Order { quantity: 50, ..line_10("shaft") }, false).await.unwrap();
+    assert_eq!(more.rows[0].booking, None);
 }
 
 #[tokio::test(start_paused = true)]
@@ -78,7 +103,8 @@ async fn a_purchase_is_found_by_its_number_and_keeps_a_line_that_a_save_leaves_o
     assert_eq!(saved.rows[0].order.as_ref().unwrap().details.as_ref().unwrap().line, "10");
 
     saved.rows.push(v1::PurchaseRow { id: 2, ..saved.rows[0].clone() });
-    assert_eq!(refusal(shop.save(&saved).await), "INVALID_FIELD purchase.rows[1].order.details.line");
+    let shared = shop.save(&saved).await.unwrap().rows.remove(1).order.unwrap().details.unwrap();
+    assert_eq!(shared.line, format!("{}/2", saved.id));
 }
 
 #[tokio::test(start_paused = true)]

@@ -191,7 +191,7 @@ fn part_cells(part: &StatementPart) -> Vec<String> {
         part.quantity.to_string(),
         money(part.piece_price_fen),
         money(Some(part.delivery_fen).filter(|fen| *fen != 0)),
-        money(Some(part.late_credit_fen).filter(|fen| *fen != 0)),
+        money(Some(part.adjustments_fen).filter(|fen| *fen != 0)),
         money(Some(part.earlier_fen).filter(|fen| *fen != 0)),
         money(Some(part.amount_fen)),
     ]
@@ -206,7 +206,7 @@ fn parts(statement: &Statement) -> String {
         bilingual(msg!("label-billed-quantity", "Quantity")),
         bilingual(msg!("label-billed-unit-price", "Unit price")),
         bilingual(msg!("label-billed-delivery", "Delivery charge")),
-        bilingual(msg!("label-billed-late-credit", "Late credit")),
+        bilingual(msg!("label-billed-adjustments", "Late credits and fees")),
         bilingual(msg!("label-billed-earlier", "Billed earlier")),
         bilingual(msg!("label-billed-amount", "This month")),
     ];

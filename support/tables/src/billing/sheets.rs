@@ -197,7 +197,10 @@ fn part(part: &StatementPart, statement: &Statement, language: Language) -> Row 
 
     // Columns are added last, so that saved formulas keep their references.
     row.push((bilingual(msg!("label-billed-delivery", "Delivery charge")), ratio(part.delivery_fen, 100)));
-    row.push((bilingual(msg!("label-billed-late-credit", "Late credit")), ratio(part.late_credit_fen, 100)));
+    row.push((
+        bilingual(msg!("label-billed-adjustments", "Late credits and fees")),
+        ratio(part.adjustments_fen, 100),
+    ));
     row
 }
 

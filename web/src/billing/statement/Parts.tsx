@@ -35,7 +35,7 @@ function Deliveries({ part: { deliveries, piecesUnsent } }: { part: StatementPar
 function PartCell({ part, buyer }: { part: StatementPart; buyer?: string }): ReactNode {
   const t = useT();
   const { money } = useFormat();
-  const { quantity, piecePriceFen, deliveryFen, lateCreditFen, earlierFen } = part;
+  const { quantity, piecePriceFen, deliveryFen, adjustmentsFen, earlierFen } = part;
 
   return (
     <div className="billing-text">
@@ -44,7 +44,7 @@ function PartCell({ part, buyer }: { part: StatementPart; buyer?: string }): Rea
       <div className="phone-only muted">
         {piecePriceFen !== undefined && <div>{`${quantity} ${t('pcs', '件')} × ${money(piecePriceFen)}`}</div>}
         {deliveryFen !== 0n && <div>{`${t('Delivery charge', '送货费')} ${money(deliveryFen)}`}</div>}
-        {lateCreditFen !== 0n && <div>{`${t('Late credit', '延期赔偿')} ${money(lateCreditFen)}`}</div>}
+        {adjustmentsFen !== 0n && <div>{`${t('Late credits and fees', '延期赔偿及改单费')} ${money(adjustmentsFen)}`}</div>}
         {earlierFen !== 0n && <div>{`${t('Billed earlier', '往月已计')} ${money(earlierFen)}`}</div>}
         <Deliveries part={part} />
       </div>
@@ -91,7 +91,7 @@ export function Parts({ statement }: { statement: Statement }): ReactNode {
       cell: ({ piecePriceFen }) => (piecePriceFen === undefined ? '–' : format.money(piecePriceFen)),
     },
     ...columnIfAny(t('Delivery charge', '送货费'), (part) => part.deliveryFen),
-    ...columnIfAny(t('Late credit', '延期赔偿'), (part) => part.lateCreditFen),
+    ...columnIfAny(t('Late credits and fees', '延期赔偿及改单费'), (part) => part.adjustmentsFen),
     ...columnIfAny(t('Billed earlier', '往月已计'), (part) => part.earlierFen),
     amountColumn(accountWords(account.kind, t).amount, (part) => part.amountFen),
     {

@@ -8,8 +8,8 @@ import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { joined } from '../../lib/text';
 import { useLineWords } from '../../quotations/line';
+import { useEditor } from '../context';
 import { bookedAnswerOf } from '../model/stored';
-import { purchaseIdOf } from '../paths';
 
 interface Props {
   stored: PurchaseRow;
@@ -23,6 +23,7 @@ export default function SentPart({ stored, line, isChanging, isCancelled }: Prop
   const t = useT();
   const format = useFormat();
   const words = useLineWords();
+  const purchaseId = useEditor().get().purchase!.id;
 
   if (isChanging) {
     const warning = t(
@@ -38,7 +39,7 @@ export default function SentPart({ stored, line, isChanging, isCancelled }: Prop
     <div>
       <div>{joined(`${format.number((booking ?? order).quantity)} ${t('pcs', '件')}`, words.specification(order))}</div>
       <div className="muted row-note">{order.details?.note}</div>
-      {!booking && <Files bookingId={purchaseIdOf(stored.order)!} files={order.details?.drawings ?? []} />}
+      {!booking && <Files bookingId={purchaseId} files={order.details?.drawings ?? []} />}
       {booking && (
         <div className="row">
           {!isCancelled && <strong className="figure">{format.money(booking.totalFen)}</strong>}

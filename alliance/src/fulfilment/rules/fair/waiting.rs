@@ -225,10 +225,19 @@ impl State {
 
     /// Records that `party` has cost a lot the places that it had as `was`.
     pub(super) fn set_back(&mut self, was: &Booking, party: Account, disputed: u32) {
-        let starts =
+        let starts: Vec<i64> =
             was.steps.iter().map(|step| step.place.as_ref().map_or(0, |place| place.start)).collect();
+        // An entry names one party, but a later one can displace the lot from the same places again.
+        let earlier = self.outcomes.records.was(&was.id.whole()).and_then(|record| record.lot(was.id));
+        let earlier = earlier
+            .and_then(|record| record.setbacks.last())
+            .filter(|_| self.has(Feature::CausesPay))
+            .cloned();
+        let is_repeated =
+            |last: &Setback| last.starts == starts && (last.party == party || earlier.as_ref() != Some(last));
+
         let setbacks = &mut self.record_mut(was.id).lot_mut(was.id).setbacks;
-        if setbacks.last().is_none_or(|last: &Setback| last.starts != starts) {
+        if !setbacks.last().is_some_and(is_repeated) {
             setbacks.push(Setback { party, disputed, starts });
             setbacks.drain(..setbacks.len().saturating_sub(SETBACKS_MAX));
         }

@@ -123,7 +123,14 @@ impl State {
     }
 
     /// The part of a finished operation's setup that its charge for so many pieces leaves unpaid.
-    fn setup_beyond_pieces_fen(&self, lot: &Booking, work: &Work, k: u32, amounts: Amounts, pieces: i64) -> Option<i64> {
+    fn setup_beyond_pieces_fen(
+        &self,
+        lot: &Booking,
+        work: &Work,
+        k: u32,
+        amounts: Amounts,
+        pieces: i64,
+    ) -> Option<i64> {
         let Amounts { setup_fen, whole_fen } = amounts;
         let missing = Some(lot.order.quantity - pieces).filter(|missing| *missing > 0)?;
         let most_fen = share(setup_fen.min(whole_fen), missing, lot.order.quantity);

@@ -3,7 +3,9 @@
 use super::*;
 use millpool_alliance::BookingId;
 use millpool_alliance::ledger::Kind;
-use millpool_alliance::ledger::detail::{Annotation, BilledPart, ChargeKind, DeliveryNote, EntryDetail, Fact};
+use millpool_alliance::ledger::detail::{
+    Annotation, BilledPart, ChargeKind, DeliveryNote, EntryDetail, Fact,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A machining charge that stands.
@@ -39,7 +41,7 @@ struct Folded {
     earlier_fen: i64,
     delivery_fen: i64,
     /// By entry.
-    late_credits_fen: BTreeMap<u64, i64>,
+    adjustments_fen: BTreeMap<u64, i64>,
     lots: BTreeMap<u32, Lot>,
     /// By transfer.
     sent: BTreeMap<u32, Sent>,
@@ -80,6 +82,14 @@ pub(super) fn of(
     bookings.iter().filter_map(line).collect()
 }
 
+/// Whether an entry is a late credit or a fee, and so no part of the price of a piece.
+fn is_adjustment(kind: Kind, detail: Option<EntryDetail>) -> bool {
+    use ChargeKind::{BoughtBlanks, LateShare, MaterialFee};
+
+    matches!(kind, Kind::LateCredit | Kind::CancellationFee | Kind::AmendmentFee | Kind::CancellationRefund)
+        || matches!(detail, Some(EntryDetail::Cause(LateShare | BoughtBlanks | MaterialFee)))
+}
+
 impl Folded {
     fn add_entry(&mut self, entry: &LedgerEntry, account: &Account, month: Month) {
         let item = &entry.item;
@@ -90,11 +100,9 @@ impl Folded {
         }
 
         let Some(line) = wire::line(entry, account).filter(|_| entry.month <= month) else { return };
-        let is_late_credit = item.kind == Kind::LateCredit
-            || detail == Some(EntryDetail::Cause(ChargeKind::LateShare))
-            || item.kind == Kind::Reversal && self.late_credits_fen.contains_key(&item.refers_to);
-        if is_late_credit {
-            self.late_credits_fen.insert(entry.id, line.amount_fen);
+        let is_reversed = item.kind == Kind::Reversal && self.adjustments_fen.contains_key(&item.refers_to);
+        if is_reversed || is_adjustment(item.kind, detail) {
+            self.adjustments_fen.insert(entry.id, line.amount_fen);
         } else if detail == Some(EntryDetail::Line(ChargeKind::Delivery)) {
             self.delivery_fen += line.amount_fen;
         }
@@ -155,7 +163,7 @@ impl Folded {
             amount_fen: totals.amount_fen,
             earlier_fen: self.earlier_fen,
             delivery_fen: self.delivery_fen,
-            late_credit_fen: self.late_credits_fen.values().sum(),
+            adjustments_fen: self.adjustments_fen.values().sum(),
             ..Default::default()
         };
 
@@ -177,7 +185,7 @@ impl Folded {
         let all_fen = line.earlier_fen + line.amount_fen;
 
         line.unit_price_fen = per_piece(all_fen);
-        line.piece_price_fen = per_piece(all_fen - line.delivery_fen - line.late_credit_fen);
+        line.piece_price_fen = per_piece(all_fen - line.delivery_fen - line.adjustments_fen);
         line
     }
 

@@ -2,6 +2,7 @@
 
 use crate::planner::list::{Control, Item};
 use millpool_alliance::command::Caller;
+use millpool_alliance::references::OrderLine;
 use millpool_proto::v1::{self, OrderListStatus};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::sync::watch;
@@ -78,7 +79,8 @@ impl List {
         let content = self.content();
         let pending = content.items.iter().filter(|item| content.rows[item.row].option.is_some());
 
-        pending.map(|item| item.clone().booking_once(content.head.unique_reference)).collect()
+        let line = |item: &Item| content.head.unique_reference.then(|| OrderLine::of(&item.order));
+        pending.map(|item| item.clone().booking_once(line(item))).collect()
     }
 
     pub(super) fn summary(&self) -> v1::OrderList {

@@ -13,6 +13,7 @@ use millpool_alliance::{Reason, Refusal, Reply, State, Terms};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use prost::Message as _;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The method in the rows' idempotency records. It is stored, so it never changes.
@@ -106,11 +107,24 @@ pub(super) async fn read(
     }
 }
 
-/// Refuses an order that has no reference, or whose reference and line its buyer has booked.
-pub(super) fn unbooked(state: &State, buyer: &Caller, item: Item) -> Result<Item, Refusal> {
-    text("order.reference", item.order.reference.trim(), 1, REFERENCE_LENGTH_MAX)?;
-    state.check_unique_reference(&buyer.id, &OrderLine::of(&item.order))?;
-    Ok(item)
+/// The lines of a list that books each only once.
+#[derive(Default)]
+pub(super) struct UniqueLines(BTreeSet<[String; 2]>);
+
+impl UniqueLines {
+    /// Refuses an order without a reference, or whose line is booked or earlier in the list.
+    pub(super) fn add(&mut self, state: &State, buyer: &Caller, item: Item) -> Result<Item, Refusal> {
+        let wanted = OrderLine::of(&item.order);
+        text("order.reference", wanted.reference.trim(), 1, REFERENCE_LENGTH_MAX)?;
+        state.check_unique_reference(&buyer.id, &wanted)?;
+
+        if self.0.insert([wanted.reference.trim().to_owned(), wanted.line.clone()]) {
+            return Ok(item);
+        }
+        let accepted =
+            msg!("accepted-list-line-repeated", "a line that no earlier order with this reference has");
+        Err(Refusal::of_field(Reason::InvalidField, "order.details.line", &wanted.line, accepted))
+    }
 }
 
 /// Replaces a row's preview by its booking or its refusal.

@@ -70,7 +70,7 @@ pub(super) async fn plan(core: Core, list: Arc<List>, orders: Vec<v1::ListedOrde
 /// The orders to plan. Those that are invalid or already booked get their result here.
 async fn read(core: &Core, list: &List, orders: &[v1::ListedOrder], terms: &Terms) -> Vec<Item> {
     let (state, mut items) = (core.applied(), Vec::new());
-    let is_unique = list.content().head.unique_reference;
+    let mut unique = list.content().head.unique_reference.then(rows::UniqueLines::default);
 
     for (row, listed) in orders.iter().enumerate() {
         tokio::task::yield_now().await;
@@ -81,10 +81,12 @@ async fn read(core: &Core, list: &List, orders: &[v1::ListedOrder], terms: &Term
             continue;
         }
 
-        let read = rows::read(core, &list.owner, row, listed, terms).await;
-        match read
-            .and_then(|item| if is_unique { rows::unbooked(&state, &list.owner, item) } else { Ok(item) })
-        {
+        let mut read = rows::read(core, &list.owner, row, listed, terms).await;
+        if let Some(lines) = &mut unique {
+            read = read.and_then(|item| lines.add(&state, &list.owner, item));
+        }
+
+        match read {
             Ok(item) => items.push(item),
             Err(refusal) => rows::conclude(&state, &mut list.content().rows[row], Err(&refusal)),
         }

@@ -94,17 +94,6 @@ fn check_row(field: &str, row: &v1::PurchaseRow, earlier: &[v1::PurchaseRow]) ->
         return Err(Refusal::of_field(Reason::InvalidField, &format!("{field}.id"), row.id, accepted));
     }
 
-    let line = buyers_line(row);
-    if !line.is_empty() && earlier.iter().any(|other| buyers_line(other) == line) {
-        let accepted = msg!("accepted-purchase-row-line", "a line that no other row has");
-        return Err(Refusal::of_field(
-            Reason::InvalidField,
-            &format!("{field}.order.details.line"),
-            line,
-            accepted,
-        ));
-    }
-
     within(format!("{field}.quantities (count)"), quantities(row).len() as i64, 0, QUANTITIES_MAX as i64)?;
     within(
         format!("{field}.order.details.drawings (count)"),
@@ -241,6 +230,7 @@ fn merged(core: &Core, old: &Purchase, sent: v1::Purchase) -> Result<Purchase, S
         }
     }
 
+    clear_shared_lines(&mut rows);
     let mut new = old.clone();
     new.content.rows = rows;
     new.content.note = sent.note;
@@ -248,6 +238,17 @@ fn merged(core: &Core, old: &Purchase, sent: v1::Purchase) -> Result<Purchase, S
         .and_then(|()| new.set_number("purchase.number", &sent.number))
         .map_err(|refusal| refused(&refusal))?;
     Ok(new)
+}
+
+/// A line that several rows state names none of them, so the server sets theirs.
+fn clear_shared_lines(rows: &mut [v1::PurchaseRow]) {
+    let lines: Vec<String> = rows.iter().map(|row| buyers_line(row).to_owned()).collect();
+
+    for (row, line) in rows.iter_mut().zip(&lines).filter(|(row, _)| row.booking.is_none()) {
+        if lines.iter().filter(|other| *other == line).count() > 1 {
+            row.order.get_or_insert_default().details.get_or_insert_default().line.clear();
+        }
+    }
 }
 
 fn fill_defaults(order: &mut v1::Order, due_s: i64) {

@@ -23,7 +23,12 @@ fn add_unrecorded(state: &State, saved: &mut Saved) {
         } else if line.booking.is_none() {
             let all = state.bookings_of(&saved.owner.id, BookingId::numbered(0));
             let key = line_key::new(number, position);
-            line.booking = line_key::booking(state, &saved.owner, &key, &key.id, all);
+            line.booking = line_key::booking(
+                state,
+                &saved.owner,
+                &key,
+                all.filter(|lot| line_key::is_line(lot, &key.id)),
+            );
         }
     }
 }

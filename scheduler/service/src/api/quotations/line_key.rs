@@ -23,19 +23,20 @@ pub(super) fn line(stated: &str, key: &Request) -> String {
     }
 }
 
-/// The booking in a key's idempotency record, or else the first of `candidates` that has the `line`.
+pub(super) fn is_line(lot: &Booking, line: &str) -> bool {
+    lot.order.details.as_ref().is_some_and(|details| details.line.trim() == line)
+}
+
+/// The booking in a key's idempotency record, or else the first of `candidates`.
 pub(super) fn booking<'a>(
     state: &State,
     owner: &Caller,
     key: &Request,
-    line: &str,
     mut candidates: impl Iterator<Item = &'a Arc<Booking>>,
 ) -> Option<v1::LineBooking> {
-    let has_line =
-        |lot: &&Arc<Booking>| lot.order.details.as_ref().is_some_and(|details| details.line.trim() == line);
     let lots = match state.answered(owner, Some(key)) {
         Some(Ok((reply, _))) => reply.lots().to_vec(),
-        _ => state.lots(&candidates.find(has_line)?.id),
+        _ => state.lots(&candidates.next()?.id),
     };
 
     let whole = Whole::of(&lots)?;

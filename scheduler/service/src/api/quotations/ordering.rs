@@ -10,6 +10,7 @@ use crate::api::{Core, order};
 use crate::planner::Failure;
 use crate::planner::list::{BasketDates, Control, Item};
 use millpool_alliance::command::Caller;
+use millpool_alliance::references::OrderLine;
 use millpool_alliance::refusal::within;
 use millpool_alliance::window::LATEST;
 use millpool_alliance::{Order, Reason, Refusal, Reply, Terms};
@@ -127,8 +128,9 @@ async fn book_locked(
             Ok(order) => {
                 let lots = pricing::read_lots(&option, &order).unwrap_or_default();
                 let claims = crate::wire::Mapped::read(option.overtime).unwrap_or_default();
+                let unique = is_buyers_line.then(|| OrderLine::of(&order).unless_cancelled());
                 let item = Item::new(line.index, key, Arc::new(order), limits, lots);
-                items.push(item.with_overtime(claims).booking_once(is_buyers_line));
+                items.push(item.with_overtime(claims).booking_once(unique));
             }
             Err(refusal) => _ = refusals.insert(line.index, refusal),
         }

@@ -7,11 +7,12 @@ use crate::api::status::refused;
 use millpool_alliance::booking::Status as BookingStatus;
 use millpool_alliance::command::Caller;
 use millpool_alliance::documents::DocumentKind;
+use millpool_alliance::lots::Whole;
 use millpool_alliance::refusal::text;
 use millpool_alliance::{Booking, BookingId, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::state::v1::{QuotationHead, StoredPurchase};
-use millpool_proto::{own_line, v1};
+use millpool_proto::v1;
 use prost::Message as _;
 use tonic::Status;
 
@@ -44,18 +45,14 @@ impl Purchase {
         let reference = self.reference().to_owned();
 
         for row in self.content.rows.iter_mut().filter(|row| row.booking.is_none()) {
-            let details = row.order.as_ref().and_then(|order| order.details.clone()).unwrap_or_default();
-            // Another part that has taken the buyer's line is not this row's booking.
-            let has_part =
-                |lot: &Booking| own_line(&details.line).is_empty() || lot.order.part_name().0 == details.part;
+            let key = line_key::new(&self.content.id, row.id);
             let candidates = state.bookings_by_reference(&reference).filter(|lot| {
                 lot.buyer == self.owner.id
                     && !matches!(lot.status, BookingStatus::Expired | BookingStatus::Cancelled)
-                    && has_part(lot)
             });
 
-            let key = line_key::new(&self.content.id, row.id);
-            row.booking = line_key::booking(state, &self.owner, &key, &details.line, candidates);
+            let is_rows = |lot: &Booking| line_key::is_line(lot, &key.id) || has_buyers_line(state, row, lot);
+            row.booking = line_key::booking(state, &self.owner, &key, candidates.filter(|lot| is_rows(lot)));
         }
     }
 
@@ -156,6 +153,16 @@ impl Purchase {
         self.close_enquiries(core).await?;
         stored::delete(core, DocumentKind::Purchase, &self.owner, &self.content.id).await
     }
+}
+
+/// Whether a booking has a row's own line, for the same part and quantity.
+fn has_buyers_line(state: &State, row: &v1::PurchaseRow, lot: &Booking) -> bool {
+    let Some(details) = row.order.as_ref().and_then(|order| order.details.as_ref()) else { return false };
+    let quantity = Whole::of(&state.lots(&lot.id)).map_or(0, |whole| whole.quantity());
+
+    line_key::is_line(lot, &details.line)
+        && lot.order.part_name().0 == details.part
+        && row_enquiries::quantities(row).contains(&(quantity as u32))
 }
 
 pub(in crate::api) fn has_status(state: &State, booking: &v1::LineBooking, status: BookingStatus) -> bool {

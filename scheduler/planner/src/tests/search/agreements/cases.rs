@@ -85,6 +85,14 @@ fn the_plant_that_makes_an_order_late_pays_for_the_next_plants_fixture() {
 }
 
 #[test]
+fn a_stand_in_that_breaks_down_gets_nothing_for_its_fixture() {
+    let record = story(Kind::Answered, &[Event::Decline, Event::Counter, Event::Breakdown]).record;
+    let stand_in = record.failures[2].as_ref().unwrap();
+
+    assert_eq!(record.earned_fen[stand_in], 0);
+}
+
+#[test]
 fn an_overrun_earns_no_more_than_the_agreed_pay() {
     let plain = story(Kind::Answered, &[Event::Breakdown]).record;
     let slow = story(Kind::Answered, &[Event::Breakdown, Event::Overrun]).record;
