@@ -218,7 +218,7 @@ impl Planned {
     }
 
     /// What is booked without a quote, for which less is searched, is as good as the best of a quote that is promised on time;
-    /// or else that keeps to the promise that is asked for; or else as the soonest.
+    /// or else that keeps to the promise that is asked for; or else by the sum of its price and its delay.
     fn best_is_among(&self, found: &[quote::Candidate], order: &Order, terms: &Terms) {
         let by = |objective, c: &quote::Candidate| match objective {
             Objective::Fastest => (c.completes_at, c.price.total_fen()),
@@ -234,13 +234,23 @@ impl Planned {
             if in_time.is_empty() && terms.promised_by.is_some() {
                 in_time = found.iter().filter(|c| c.completes_at <= order.due).collect();
             }
-            let (aim, options) = match (in_time.is_empty(), terms.promised_by) {
-                (false, _) => (objective, in_time),
-                (true, Some(_)) => (objective, found.iter().collect()),
-                (true, None) => (Objective::Fastest, found.iter().collect()),
-            };
-            let quoted = options.into_iter().map(|c| by(aim, c)).min();
-            assert_eq!(Some(by(aim, &best)), quoted, "seed {}, {objective:?}", self.seed);
+
+            if in_time.is_empty() && terms.promised_by.is_none() && objective != Objective::Fastest {
+                let late_fen = |c: &quote::Candidate| {
+                    let promise = state.promise_by(order, terms, c.completes_at);
+                    c.price.total_fen() + (promise - order.due) * state.policy().tardiness_fen_per_minute / 60
+                };
+                assert!(
+                    found.iter().all(|c| late_fen(&best) <= late_fen(c)),
+                    "seed {}, {objective:?}",
+                    self.seed
+                );
+                continue;
+            }
+
+            let options = if in_time.is_empty() { found.iter().collect() } else { in_time };
+            let quoted = options.into_iter().map(|c| by(objective, c)).min();
+            assert_eq!(Some(by(objective, &best)), quoted, "seed {}, {objective:?}", self.seed);
         }
     }
 

@@ -38,7 +38,7 @@ impl Offers {
     fn of(state: View<'_>, order: &Order, mut ranked: Vec<PlacementOption>) -> Offers {
         mark_best(&mut ranked);
         promise_early(state, order, &mut ranked);
-        drop_beaten(&mut ranked);
+        drop_beaten(order, &mut ranked);
         mark_best(&mut ranked);
 
         while ranked.len() > OPTIONS_MAX
@@ -78,8 +78,9 @@ fn promise_early(state: View<'_>, order: &Order, ranked: &mut [PlacementOption])
 }
 
 /// Drops each option that another beats in date, price or carbon, and equals in the rest. At the
-/// same price, an option in free time is not dropped for one that disturbs other work.
-fn drop_beaten(options: &mut Vec<PlacementOption>) {
+/// same price, an option in free time is not dropped for one that disturbs other work. A repeat
+/// order keeps its first option, which may be at the plant that has made the part.
+fn drop_beaten(order: &Order, options: &mut Vec<PlacementOption>) {
     let beats = |other: &PlacementOption, option: &PlacementOption| {
         let [other_g, grams] = [other, option].map(|it| it.candidate.carbon.total_g());
         let is_no_worse = other.promised_by <= option.promised_by
@@ -91,7 +92,11 @@ fn drop_beaten(options: &mut Vec<PlacementOption>) {
     };
 
     let all = options.clone();
-    options.retain(|option| !all.iter().any(|other| beats(other, option)));
+    let kept = usize::from(!order.preferred_plants().is_empty());
+    let mut others = options.split_off(kept);
+
+    others.retain(|option| !all.iter().any(|other| beats(other, option)));
+    options.extend(others);
 }
 
 fn mark_best(options: &mut [PlacementOption]) {

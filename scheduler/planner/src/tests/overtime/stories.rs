@@ -1,10 +1,10 @@
 //! Seeded stories. Every entry of the planner must be accepted, and the state's invariants are checked after each.
 
 use super::*;
+use millpool_alliance::MachineId;
 use millpool_alliance::command::Happening;
 use millpool_alliance::encoding::checksum;
 use millpool_alliance::line::Phase;
-use millpool_alliance::{MachineId, State};
 use std::collections::BTreeMap;
 
 const MACHINES: [&str; 3] = ["m1", "m2", "l1"];
@@ -47,8 +47,8 @@ impl Rescues {
     }
 
     /// The sum for the evenings that the booking still has.
-    fn others_fen(&self, state: &State, id: BookingId) -> i64 {
-        let calls = state.overtime_of(id).iter().filter(|call| call.is_rescue);
+    fn others_fen(&self, alliance: &Alliance, id: BookingId) -> i64 {
+        let calls = alliance.state.overtime_of(id).iter().filter(|call| call.is_rescue);
         calls.map(|call| self.0[&(id.whole(), call.machine.clone(), call.window)]).sum()
     }
 }
@@ -103,7 +103,7 @@ fn buyers_pay_only_what_they_accepted_and_rescues_stay_within_the_limit() {
         for id in state.bookings().values().map(|lot| lot.id) {
             let calls = state.overtime_of(id).iter();
             let due_fen: i64 = calls.filter(|it| it.is_settled).map(|it| it.charged_fen()).sum();
-            let rescue_fen = spent.others_fen(state, id);
+            let rescue_fen = spent.others_fen(&alliance, id);
 
             // These terms have no late credit, so this is what a delay has returned of the premium.
             let credit = state.ledger().bills().get(&id).and_then(|bill| bill.late_credit);
