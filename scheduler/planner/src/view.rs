@@ -131,6 +131,7 @@ impl<'a> View<'a> {
         fn short_times(buyer: &PrincipalId, order: &Order) -> Option<ShortTimes>;
         fn material_arrives(order: &Order, from: i64) -> i64;
         fn handed_over_at(order: &Order, lot: Option<BookingId>, ready_at: i64) -> i64;
+        fn late_s(lot: &Booking, now: i64) -> i64;
         fn ready_by(order: &Order, lot: Option<BookingId>, by: i64) -> i64;
         fn delivery_saving_fen(lot: &Booking) -> i64;
         fn listed_supplies(order: &Order, k: usize, plant: &PlantId) -> Option<PricedSupplies>;

@@ -5,6 +5,7 @@ explain-displaced = Operation { STEP($operation) } was displaced by { TERM("dist
 explain-replanned = Operation { STEP($operation) } is planned again: { $reason }
 explain-before-promise = It completes { DURATION($early) } before its promise.
 explain-after-promise = It completes { DURATION($late) } after its promise.
+explain-dispatch-unreported = Its parts are made, but no plant has reported sending them.
 explain-start-unreported = An operation’s planned time has passed, and no plant has reported its start.
 explain-finish-unreported = Its promised time passed { DURATION($over) } ago, and no plant has reported it finished.
 explain-longest-wait = Its longest wait is { DURATION($wait) }, before operation { STEP($k) }.

@@ -5,6 +5,7 @@ explain-displaced = 工序 { STEP($operation) } 因{ TERM("disturbance", $kind) 
 explain-replanned = 工序 { STEP($operation) } 需重新排产：{ $reason }
 explain-before-promise = 预计比承诺交期提前 { DURATION($early) }完工。
 explain-after-promise = 预计比承诺交期晚 { DURATION($late) }完工。
+explain-dispatch-unreported = 工件已完工，但工厂尚未报告发货。
 explain-start-unreported = 有工序已过计划时间，但工厂尚未报告开工。
 explain-finish-unreported = 承诺交期已过 { DURATION($over) }，工厂尚未报告完工。
 explain-longest-wait = 最长的等待在工序 { STEP($k) } 之前，为 { DURATION($wait) }。

@@ -60,7 +60,7 @@ pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explan
         Question::Booking(booking) => state.lots(&booking.id),
         Question::Order(_) => Vec::new(),
     };
-    if let Some(reason) = missing_report(state.now(), &lots) {
+    if let Some(reason) = missing_report(state, &lots) {
         explanation.reasons.push(reason.into_sentence());
 
         // Its plan then explains nothing, and no other place would help.
@@ -127,7 +127,15 @@ fn has_working_machines(state: View<'_>, lots: &[Arc<Booking>]) -> bool {
 }
 
 /// The report that a booking is overdue for.
-fn missing_report(now: i64, lots: &[Arc<Booking>]) -> Option<Message> {
+fn missing_report(state: View<'_>, lots: &[Arc<Booking>]) -> Option<Message> {
+    let now = state.now();
+    if lots.iter().any(|lot| !lot.is_open() && state.late_s(lot, now) > 0) {
+        return Some(msg!(
+            "explain-dispatch-unreported",
+            "its parts are made, but no plant has reported sending them"
+        ));
+    }
+
     if lots.iter().any(|lot| lot.is_unbegun(now)) {
         return Some(msg!(
             "explain-start-unreported",
@@ -185,12 +193,13 @@ fn status(state: View<'_>, booking: &Booking, reasons: &mut Vec<Message>) -> Opt
     }
     let completes_at = booking.completes_at()?;
     let is_outdated = booking.is_unbegun(state.now()) || booking.is_open() && completes_at <= state.now();
-    match booking.lateness_s().unwrap_or(0) {
+    let arrives_at = state.handed_over_at(&booking.order, Some(booking.id), completes_at);
+    match (arrives_at - booking.promise.by).max(0) {
         0 if is_outdated => {}
         0 => reasons.push(msg!(
             "explain-before-promise",
             "it completes {early} before its promise",
-            early = duration(booking.promise.by - completes_at)
+            early = duration(booking.promise.by - arrives_at)
         )),
         late => reasons.push(msg!(
             "explain-after-promise",

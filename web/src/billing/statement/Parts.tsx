@@ -44,7 +44,9 @@ function PartCell({ part, buyer }: { part: StatementPart; buyer?: string }): Rea
       <div className="phone-only muted">
         {piecePriceFen !== undefined && <div>{`${quantity} ${t('pcs', '件')} × ${money(piecePriceFen)}`}</div>}
         {deliveryFen !== 0n && <div>{`${t('Delivery charge', '送货费')} ${money(deliveryFen)}`}</div>}
-        {adjustmentsFen !== 0n && <div>{`${t('Late credits and fees', '延期赔偿及改单费')} ${money(adjustmentsFen)}`}</div>}
+        {adjustmentsFen !== 0n && (
+          <div>{`${t('Late credits and fees', '延期赔偿及改单费')} ${money(adjustmentsFen)}`}</div>
+        )}
         {earlierFen !== 0n && <div>{`${t('Billed earlier', '往月已计')} ${money(earlierFen)}`}</div>}
         <Deliveries part={part} />
       </div>
