@@ -68,7 +68,7 @@ test('three models and a PDF go to a settled statement, with no time typed @main
     await expect(sheet.getByText(/Confirmed: fixed price until \d{4}/)).toHaveCount(4);
     for (const text of [total, 'Blank 100 × 60 × 20 mm', 'Lathe 9 min each', 'within 30 days', profile.address, 'seal'])
       await expect(sheet).toContainText(text);
-    await expect(sheet.getByText(/Delivery\s¥60/)).toHaveCount(1);
+    await expect(sheet).toContainText(/Delivery, with VAT\s*¥60\.00/);
     await picture('quotation', sheet, WIDTH.sheet);
 
     await button(page, 'Review and book').click();
