@@ -36,6 +36,13 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
         "order_material_by_rule",
         "a_standing_rule_frees_the_review_time_and_its_overtime",
     ),
+    ("rules/liability.rs", "binds_from", "a_plant_that_declines_its_firm_price_pays_for_the_stand_in"),
+    ("rules/liability.rs", "is_held_up_by_buyer", "a_buyer_whose_blanks_are_late_has_held_its_lot_up"),
+    ("fair/pay.rs", "Feature::DeliveryDecides", "a_buyer_pays_no_fee_once_the_parts_cannot_arrive_in_time"),
+    ("fair/waiting.rs", "set_back", "a_stand_in_that_breaks_down_gets_nothing_for_its_fixture"),
+    ("lines/pricing.rs", "remade_work_fen", "any_three_events_in_a_row_keep_the_principles"),
+    ("lines/pricing.rs", "setup_fen", "a_fixed_price_pays_the_setup_for_blanks_that_never_came"),
+    ("learning/record.rs", "record_promises", "unsent_parts_are_late_and_neither_billed_nor_counted_as_kept"),
     // A recorded log has no actors, damaged plans or restores, and is too short to fill a quota.
     ("access/rules.rs", "note_issuer", "whoever_invites_an_agent_is_the_issuer_of_its_token"),
     ("replication/upgrade.rs", "Feature::OwnAssumedProgress", "an_upgrade_repairs_a_stored_overlap"),

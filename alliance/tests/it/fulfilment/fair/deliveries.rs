@@ -525,3 +525,15 @@ fn every_trip_of_a_purchase_earns_its_minimum() {
         Ok(())
     });
 }
+
+#[test]
+fn a_buyer_pays_no_fee_once_the_parts_cannot_arrive_in_time() {
+    let mut shop = with_lists(fair(TERMS));
+    shop.book(line(), &[("a", tuesday(9))]);
+    assert_eq!(shop.alliance.state.cancellation_fee_fen(&shop.id), 1800);
+
+    // The parts are now made an hour before they are promised.
+    let promised_by = shop.alliance.booking(&shop.id).promise.by;
+    shop.replan(PlanKind::Repair, "a", promised_by - 2 * HOUR).unwrap();
+    assert_eq!(shop.alliance.state.cancellation_fee_fen(&shop.id), 0);
+}

@@ -1,5 +1,6 @@
 //! The rules for fair outcomes.
 
+mod causes;
 mod claims;
 mod deliveries;
 mod fixed_prices;
