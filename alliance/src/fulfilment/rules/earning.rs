@@ -140,7 +140,7 @@ impl State {
             return;
         };
         let old = before.lots(&id);
-        let mut left: Vec<i64> = old.iter().map(|lot| before.bought_blanks(lot)).collect();
+        let mut left: Vec<i64> = old.iter().map(|lot| before.blanks_to_carry(lot)).collect();
 
         for lot in self.lots(&id).iter().filter(|lot| lot.order.supplies().material) {
             let Some(job) = t.job_of(lot.id, 0) else { continue };
@@ -153,6 +153,14 @@ impl State {
                 }
             }
             self.record_mut(id).set_mark(job.id, MarkKind::BoughtBlanks, pieces as u32);
+        }
+    }
+
+    /// Who pays for a job's blanks is decided only when it leaves its plant.
+    fn blanks_to_carry(&self, lot: &Booking) -> i64 {
+        match self.traveller(lot.id).and_then(|t| t.job_of(lot.id, 0)) {
+            Some(job) if self.has_outlays(lot.id) => self.ordered_blanks(lot, job),
+            _ => self.bought_blanks(lot),
         }
     }
 

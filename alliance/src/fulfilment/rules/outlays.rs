@@ -50,8 +50,7 @@ impl State {
     pub(super) fn who_pays_outlay(&self, was: &Booking, job: &Job, leaving: Leaving) -> Option<Account> {
         let mut steps = job.operations.iter().filter_map(|k| was.steps.get(*k as usize));
         let is_stranded = steps.any(|step| self.stranded_by(was, step).is_some());
-        // A job that the buyer has reopened may be countered without losing what was owed before.
-        if job.counter.is_some() && self.binds(job) || job.is_taken_back || is_stranded {
+        if job.counter.is_some() || job.is_taken_back || is_stranded {
             return None;
         }
 

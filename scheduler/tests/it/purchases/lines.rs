@@ -29,6 +29,11 @@ async fn book_once(shop: &Shop, order: v1::Order) -> Result<v1::Booking, Status>
     Ok(shop.buyer().booking().book(request).await?.into_inner().booking.unwrap())
 }
 
+async fn book(shop: &Shop, order: v1::Order) -> Result<v1::Booking, Status> {
+    let request = v1::BookRequest { request_id: fresh(), order: Some(order), ..Default::default() };
+    Ok(shop.buyer().booking().book(request).await?.into_inner().booking.unwrap())
+}
+
 async fn save(shop: &Shop, order: v1::Order, unique_number: bool) -> Result<v1::Purchase, Status> {
     let rows = vec![v1::PurchaseRow { id: 1, order: Some(order), ..Default::default() }];
     let purchase = Some(v1::Purchase { number: "PO-7".into(), rows, ..Default::default() });
@@ -103,8 +108,53 @@ async fn a_purchase_is_found_by_its_number_and_keeps_a_line_that_a_save_leaves_o
     assert_eq!(saved.rows[0].order.as_ref().unwrap().details.as_ref().unwrap().line, "10");
 
     saved.rows.push(v1::PurchaseRow { id: 2, ..saved.rows[0].clone() });
-    let shared = shop.save(&saved).await.unwrap().rows.remove(1).order.unwrap().details.unwrap();
-    assert_eq!(shared.line, format!("{}/2", saved.id));
+    let rows = shop.save(&saved).await.unwrap().rows;
+    let lines: Vec<_> = rows.into_iter().map(|row| row.order.unwrap().details.unwrap().line).collect();
+    assert_eq!(lines, ["10".to_owned(), format!("{}/2", saved.id)]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_booked_line_is_refused_in_a_new_row_and_in_a_list_until_it_is_cancelled() {
+    let shop = Shop::start(1).await;
+    let mut purchase = save(&shop, line_10("shaft"), false).await.unwrap();
+    let booked = shop.book(shop.offers(&purchase.id, vec![]).await).await.unwrap().remove(0).booking.unwrap();
+
+    purchase.revision = shop.get(&purchase.id).await.revision;
+    purchase.rows[0].id = 2;
+    shop.save(&purchase).await.unwrap();
+    let results = shop.book(shop.offers(&purchase.id, vec![]).await).await.unwrap();
+    assert!(results[0].refusal.as_ref().unwrap().message.contains(&booked.booking_id), "{results:?}");
+
+    let mut lists = OrderListServiceClient::new(shop.buyer().line());
+    let orders = vec![v1::ListedOrder { request_id: fresh(), order: Some(line_10("shaft")) }];
+    let plan = v1::PlanOrderListRequest { list_id: "l".into(), orders, ..Default::default() };
+    lists.plan_order_list(plan).await.unwrap();
+    let read =
+        v1::GetOrderListRequest { list_id: "l".into(), wait_ms: 2000, page: Some(v1::Page::default()) };
+    let row = lists.get_order_list(read).await.unwrap().into_inner().rows.remove(0);
+    assert!(row.refusal.unwrap().message.contains(&booked.booking_id));
+
+    let cancel = v1::CancelBookingRequest {
+        request_id: fresh(),
+        booking_id: booked.booking_id,
+        reason: String::new(),
+    };
+    shop.buyer().booking().cancel_booking(cancel).await.unwrap();
+    book(&shop, line_10("shaft")).await.unwrap();
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_row_keeps_its_booking_through_an_amendment() {
+    let shop = Shop::start(1).await;
+    let id = save(&shop, line_10("shaft"), false).await.unwrap().id;
+    let booking_id = book(&shop, line_10("shaft")).await.unwrap().id;
+
+    let order = Some(v1::Order { quantity: 3, ..line_10("shaft") });
+    let request = v1::AmendBookingRequest { request_id: fresh(), booking_id, order, ..Default::default() };
+    AmendmentServiceClient::new(shop.buyer().line()).amend_booking(request).await.unwrap();
+
+    assert_eq!(shop.get(&id).await.rows[0].booking.as_ref().unwrap().quantity, 3);
+    assert_eq!(refusal(book(&shop, line_10("shaft")).await), "ALREADY_EXISTS order.details.line");
 }
 
 #[tokio::test(start_paused = true)]

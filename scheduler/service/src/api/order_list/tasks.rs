@@ -5,6 +5,7 @@ use super::registry::{self, Lists};
 use super::{rows, stored};
 use crate::api::background::{RETRY_AFTER, spawn};
 use crate::api::order::{self, Automatic};
+use crate::api::quotations::single_row::check_own_line;
 use crate::api::{Core, quote};
 use crate::planner::Failure;
 use crate::planner::list::{Item, ListPlan};
@@ -85,6 +86,7 @@ async fn read(core: &Core, list: &List, orders: &[v1::ListedOrder], terms: &Term
         if let Some(lines) = &mut unique {
             read = read.and_then(|item| lines.add(&state, &list.owner, item));
         }
+        read = read.and_then(|item| check_own_line(&state, &list.owner, &item.order).map(|()| item));
 
         match read {
             Ok(item) => items.push(item),

@@ -230,7 +230,7 @@ fn merged(core: &Core, old: &Purchase, sent: v1::Purchase) -> Result<Purchase, S
         }
     }
 
-    clear_shared_lines(&mut rows);
+    clear_shared_lines(old, &mut rows);
     let mut new = old.clone();
     new.content.rows = rows;
     new.content.note = sent.note;
@@ -240,12 +240,16 @@ fn merged(core: &Core, old: &Purchase, sent: v1::Purchase) -> Result<Purchase, S
     Ok(new)
 }
 
-/// A line that several rows state names none of them, so the server sets theirs.
-fn clear_shared_lines(rows: &mut [v1::PurchaseRow]) {
-    let lines: Vec<String> = rows.iter().map(|row| buyers_line(row).to_owned()).collect();
+/// A line that several unbooked rows state stays with the row that had it. The server sets the others'.
+fn clear_shared_lines(old: &Purchase, rows: &mut [v1::PurchaseRow]) {
+    let unbooked: Vec<_> = rows.iter_mut().filter(|row| row.booking.is_none()).collect();
+    let lines: Vec<String> = unbooked.iter().map(|row| buyers_line(row).to_owned()).collect();
 
-    for (row, line) in rows.iter_mut().zip(&lines).filter(|(row, _)| row.booking.is_none()) {
-        if lines.iter().filter(|other| *other == line).count() > 1 {
+    for (row, line) in unbooked.into_iter().zip(&lines) {
+        let is_shared = lines.iter().filter(|other| *other == line).count() > 1;
+        let is_new = old.row(row.id).is_none_or(|saved| buyers_line(saved) != line);
+
+        if is_shared && is_new {
             row.order.get_or_insert_default().details.get_or_insert_default().line.clear();
         }
     }

@@ -14,6 +14,7 @@ use millpool_messages::msg;
 use millpool_proto::state::v1::{QuotationHead, StoredPurchase};
 use millpool_proto::v1;
 use prost::Message as _;
+use std::sync::Arc;
 use tonic::Status;
 
 const KEEP_S: i64 = 180 * DAY_S;
@@ -43,16 +44,17 @@ impl Purchase {
     /// A hold that has expired or was given up leaves its row free.
     fn add_bookings(&mut self, state: &State) {
         let reference = self.reference().to_owned();
+        let booked = self.content.rows.iter().filter_map(|row| row.booking.as_ref());
+        let mut taken: Vec<String> = booked.map(|booking| booking.booking_id.clone()).collect();
 
         for row in self.content.rows.iter_mut().filter(|row| row.booking.is_none()) {
             let key = line_key::new(&self.content.id, row.id);
-            let candidates = state.bookings_by_reference(&reference).filter(|lot| {
-                lot.buyer == self.owner.id
-                    && !matches!(lot.status, BookingStatus::Expired | BookingStatus::Cancelled)
-            });
+            let candidates = live_bookings(state, &self.owner, &reference)
+                .filter(|lot| !taken.contains(&lot.id.whole().to_string()));
 
             let is_rows = |lot: &Booking| line_key::is_line(lot, &key.id) || has_buyers_line(state, row, lot);
             row.booking = line_key::booking(state, &self.owner, &key, candidates.filter(|lot| is_rows(lot)));
+            taken.extend(row.booking.iter().map(|booking| booking.booking_id.clone()));
         }
     }
 
@@ -155,14 +157,25 @@ impl Purchase {
     }
 }
 
-/// Whether a booking has a row's own line, for the same part and quantity.
+/// A buyer's bookings under a reference that are neither cancelled nor expired.
+pub(super) fn live_bookings<'a>(
+    state: &'a State,
+    buyer: &'a Caller,
+    reference: &'a str,
+) -> impl Iterator<Item = &'a Arc<Booking>> {
+    state.bookings_by_reference(reference).filter(|lot| {
+        lot.buyer == buyer.id && !matches!(lot.status, BookingStatus::Expired | BookingStatus::Cancelled)
+    })
+}
+
+/// Whether a booking has a row's own line, for the same part. Its quantity may differ by an amendment.
 fn has_buyers_line(state: &State, row: &v1::PurchaseRow, lot: &Booking) -> bool {
     let Some(details) = row.order.as_ref().and_then(|order| order.details.as_ref()) else { return false };
     let quantity = Whole::of(&state.lots(&lot.id)).map_or(0, |whole| whole.quantity());
 
     line_key::is_line(lot, &details.line)
         && lot.order.part_name().0 == details.part
-        && row_enquiries::quantities(row).contains(&(quantity as u32))
+        && (lot.amended_at != 0 || row_enquiries::quantities(row).contains(&(quantity as u32)))
 }
 
 pub(in crate::api) fn has_status(state: &State, booking: &v1::LineBooking, status: BookingStatus) -> bool {

@@ -1,11 +1,11 @@
-//! A purchase's row that is booked or held by itself, with `Book`.
+//! A purchase's row that is booked or held by itself, with `Book` or a list.
 
 use super::line_key;
-use super::purchase::Purchase;
+use super::purchase::{Purchase, live_bookings};
 use super::stored::{self, PURCHASE_PREFIX};
 use crate::api::Core;
 use millpool_alliance::command::Caller;
-use millpool_alliance::{Reason, Refusal};
+use millpool_alliance::{Order, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use tokio::sync::OwnedMutexGuard;
@@ -25,36 +25,39 @@ pub(in crate::api) async fn guard(
     order: Option<&mut v1::Order>,
 ) -> Result<Option<RowGuard>, Status> {
     let Some(v1::Order { reference, details: Some(details), .. }) = order else { return Ok(None) };
-    let Some(key) = row_key(core, buyer, reference, &details.line) else { return Ok(None) };
+    let key = details.line.clone();
+    let is_key = millpool_proto::own_line(&key).is_empty() && key.starts_with(PURCHASE_PREFIX);
+    let refusal = own_line_refusal(&core.applied(), buyer, reference, &key);
+    if !is_key && refusal.is_none() {
+        return Ok(None);
+    }
 
     let _lock = stored::lock(core, buyer).await?;
     let Some(row) = row(core, buyer, reference, &key) else {
-        return Ok(Some(RowGuard { _lock, refusal: None }));
+        return Ok(Some(RowGuard { _lock, refusal }));
     };
 
-    let refusal = row.booking.map(|booking| already_booked(&booking, &details.line));
+    let refusal = row.booking.map(|booking| already_booked(&booking.booking_id, &key));
     details.line = row.order.and_then(|order| order.details).map_or(key, |saved| saved.line);
     Ok(Some(RowGuard { _lock, refusal }))
 }
 
-/// The key of the row that has a line. The buyer's own line is looked up only if it is booked.
-fn row_key(core: &Core, buyer: &Caller, reference: &str, line: &str) -> Option<String> {
-    if millpool_proto::own_line(line).is_empty() {
-        return line.starts_with(PURCHASE_PREFIX).then(|| line.to_owned());
-    }
+/// Refuses a list's order if a purchase has its line, and that is booked.
+pub(in crate::api) fn check_own_line(state: &State, buyer: &Caller, order: &Order) -> Result<(), Refusal> {
+    let line = order.details.as_ref().map_or("", |details| &details.line);
+    own_line_refusal(state, buyer, &order.reference, line).map_or(Ok(()), Err)
+}
 
-    let state = core.applied();
-    let line = line.trim();
-    state
-        .bookings_by_reference(reference)
-        .find(|lot| lot.buyer == buyer.id && line_key::is_line(lot, line))?;
+fn own_line_refusal(state: &State, buyer: &Caller, reference: &str, line: &str) -> Option<Refusal> {
+    let line = Some(millpool_proto::own_line(line.trim())).filter(|line| !line.is_empty())?;
+    let booked = live_bookings(state, buyer, reference).find(|lot| line_key::is_line(lot, line))?;
 
-    let has_line =
-        |row: &&v1::PurchaseRow| row.order.iter().flat_map(|it| &it.details).any(|it| it.line == line);
-    Purchase::with_number(&state, buyer, reference).into_iter().find_map(|id| {
-        let purchase = Purchase::load(&state, buyer, &id).ok()?;
-        Some(line_key::new(&id, purchase.content.rows.iter().find(has_line)?.id).id)
-    })
+    let ids = Purchase::with_number(state, buyer, reference);
+    let purchases = ids.iter().filter_map(|id| Purchase::load(state, buyer, id).ok());
+    let rows = purchases.flat_map(|purchase| purchase.content.rows);
+    let is_in_purchase = rows.filter_map(|row| row.order?.details).any(|details| details.line == line);
+
+    is_in_purchase.then(|| already_booked(&booked.id.whole().to_string(), line))
 }
 
 /// Under another reference it is a repeat order, and not the row.
@@ -65,11 +68,11 @@ fn row(core: &Core, buyer: &Caller, reference: &str, key: &str) -> Option<v1::Pu
     purchase.row(row_id.parse().ok()?).filter(|_| [purchase.reference(), id].contains(&reference)).cloned()
 }
 
-fn already_booked(booking: &v1::LineBooking, line: &str) -> Refusal {
+fn already_booked(booking_id: &str, line: &str) -> Refusal {
     let accepted = msg!(
         "accepted-unbooked-row",
         "a row that is not booked; this one is booking {booking_id}",
-        booking_id = booking.booking_id
+        booking_id
     );
     Refusal::of_field(Reason::AlreadyExists, "order.details.line", line, accepted)
 }

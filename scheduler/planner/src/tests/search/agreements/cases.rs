@@ -71,6 +71,22 @@ fn a_fixture_is_owed_from_the_time_that_its_job_binds() {
 }
 
 #[test]
+fn a_counter_frees_the_buyer_of_fixture_and_steel_only_while_it_is_open() {
+    let mut open = Play::new(Kind::Answered);
+    open.happen(Event::More);
+    open.leave_counter_open();
+    open.happen(Event::Cancel);
+    assert_eq!(open.buyer_fen(), 0);
+
+    // An amendment ends the counter.
+    let mut ended = Play::new(Kind::Answered);
+    ended.leave_counter_open();
+    ended.happen(Event::More);
+    ended.happen(Event::Cancel);
+    assert_eq!(ended.buyer_fen(), story(Kind::Answered, &[Event::More, Event::Cancel]).record.buyer_fen);
+}
+
+#[test]
 fn the_plant_that_makes_an_order_late_pays_for_the_next_plants_fixture() {
     let mut play = Play::new(Kind::TwoPlants);
     play.happen(Event::Counter);

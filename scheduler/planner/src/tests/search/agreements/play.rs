@@ -275,6 +275,13 @@ impl Play {
         Some(())
     }
 
+    /// The first plant asks for a higher price, and the buyer does not answer.
+    pub(super) fn leave_counter_open(&mut self) {
+        let act = Act { text: "why".into(), ..Act::new(self.id, Action::Counter, self.jobs()[0].id) };
+        let command = Command::Fulfil(Fulfil::Act(act, Default::default()).into()).at_price(7000);
+        self.alliance.ok(operator(), command);
+    }
+
     fn decline(&mut self, failure: &mut Option<String>) -> Option<()> {
         let job = self.jobs().into_iter().next()?;
         self.act(Action::DeclineJob, job.id, |_| ())?;
