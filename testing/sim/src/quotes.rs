@@ -16,6 +16,8 @@ use std::time::Duration;
 const ORDERS: usize = 8;
 /// Pause before they are quoted again: something may have been on its way.
 const PAUSE: Duration = Duration::from_millis(20);
+/// A quote is planned for this much later than it is asked for.
+const BOOKING_TIME: Duration = Duration::from_secs(2);
 
 /// Asks a node, once it leads, until it quotes what its state gives, and writes down whether it does.
 pub async fn compare(world: Shared, index: usize, core: Core) {
@@ -37,7 +39,8 @@ async fn are_true(core: &Core, random: &mut StdRng, scale: i64) -> Result<(), St
         let now = core.clock.now_s();
         let told = core.planner.quote(operator(), order.clone()).await;
         let state = core.consensus.state().state.0.as_of(now);
-        let anew = quote::quoted(&state, &Pool::build(&state, state.now()), &order, now);
+        let quoted_at = now + core.clock.stretch_s(BOOKING_TIME);
+        let anew = quote::quoted(&state, &Pool::build(&state, state.now()), &order, quoted_at);
         let (told, anew) = (shown(told), shown(anew.map_err(Failure::Refused)));
         if told != anew {
             return Err(format!("the leader quotes {told}, and its state gives {anew}"));
