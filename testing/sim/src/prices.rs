@@ -28,7 +28,8 @@ pub fn faults(before: &State, entry: &Entry, outcome: &Outcome, state: &State) -
 /// The purchaser books each of its purchase orders in two ways.
 fn repeated_line(state: &State, whole: Whole<'_>) -> Option<String> {
     let Booking { buyer, order, .. } = whole.first;
-    let count = state.bookings_by_reference(&order.reference).filter(|other| other.buyer == *buyer).count();
+    let bookings = state.bookings_by_reference(&order.reference).filter(|other| other.id.lot() == 0);
+    let count = bookings.filter(|other| other.buyer == *buyer).count();
 
     (buyer.as_str() == crate::purchaser::BUYER && count > 1)
         .then(|| format!("books {} again", order.reference))

@@ -2,7 +2,7 @@
 //! quotation. It repeats each purchase order by another way, and no line may be booked twice.
 
 use crate::buyer::{self, client, options};
-use crate::plant::PLANTS;
+use crate::plant::{MEMBERS, PLANTS};
 use crate::world::Shared;
 use millpool_cli::client::{Client, ClientError};
 use millpool_proto::v1;
@@ -20,8 +20,8 @@ pub const BUYER: &str = "purchaser";
 struct Purchaser {
     world: Shared,
     buyer: Client,
-    /// It answers for the plants.
-    operator: Client,
+    /// The owner of each plant.
+    members: Vec<Client>,
     random: StdRng,
 }
 
@@ -30,9 +30,13 @@ pub async fn run(world: Shared, seed: u64) -> turmoil::Result {
     let nodes = world.borrow().nodes.len();
     let mut random = StdRng::seed_from_u64(seed ^ SEED_MASK);
     let buyer = client(options(&format!("buyer:{BUYER}"), random.random()), nodes, 0)?;
-    let operator = client(options("operator:answers", random.random()), nodes, 1)?;
 
-    let mut purchaser = Purchaser { world: world.clone(), buyer, operator, random };
+    let mut members = Vec::new();
+    for member in MEMBERS {
+        members.push(client(options(&format!("member:{member}"), random.random()), nodes, 1)?);
+    }
+
+    let mut purchaser = Purchaser { world: world.clone(), buyer, members, random };
     for number in 1.. {
         tokio::time::sleep(Duration::from_millis(purchaser.random.random_range(0..PAUSE_MAX_MS))).await;
         if world.borrow().healed {
@@ -93,7 +97,8 @@ impl Purchaser {
     }
 
     async fn get_answer(&mut self, id: &str, route: Vec<v1::Operation>) -> Result<(), ClientError> {
-        let plant_id = PLANTS[self.random.random_range(0..PLANTS.len())].to_owned();
+        let plant = self.random.random_range(0..PLANTS.len());
+        let plant_id = PLANTS[plant].to_owned();
         let rows = vec![v1::RowQuestion { row_id: 1, plant_ids: vec![plant_id.clone()] }];
         let asked =
             self.buyer.ask_plants(v1::AskPlantsRequest { id: id.to_owned(), rows, preview: false }).await?;
@@ -104,12 +109,12 @@ impl Purchaser {
             enquiry_id: enquiry.id.clone(),
             plant_id,
             route,
-            fen_per_piece: self.random.random_range(5000..30_000),
+            fen_per_piece: self.random.random_range(30_000..150_000),
             one_off_fen: self.random.random_range(0..2) * 20_000,
             text: "soft jaws".into(),
             ..Default::default()
         };
-        self.operator.answer_enquiry(answer).await.map(drop)
+        self.members[plant].answer_enquiry(answer).await.map(drop)
     }
 
     async fn book(&self, id: String) -> Result<bool, ClientError> {
