@@ -40,10 +40,10 @@ async fn are_true(core: &Core, random: &mut StdRng, scale: i64) -> Result<(), St
         let told = core.planner.quote(operator(), order.clone()).await;
         let state = core.consensus.state().state.0.as_of(now);
         let quoted_at = now + core.clock.stretch_s(BOOKING_TIME);
-        let anew = quote::quoted(&state, &Pool::build(&state, state.now()), &order, quoted_at);
-        let (told, anew) = (shown(told), shown(anew.map_err(Failure::Refused)));
-        if told != anew {
-            return Err(format!("the leader quotes {told}, and its state gives {anew}"));
+        let rebuilt = quote::quoted(&state, &Pool::build(&state, state.now()), &order, quoted_at);
+        let (told, rebuilt) = (shown(told), shown(rebuilt.map_err(Failure::Refused)));
+        if told != rebuilt {
+            return Err(format!("the leader quotes {told}, and its state gives {rebuilt}"));
         }
     }
     Ok(())
