@@ -11,3 +11,11 @@ export function purchaseIdOf(order: Order | undefined): string | undefined {
 export function screenOf(pathname: string): string {
   return pathname.startsWith('/purchases/P') ? NEW_PURCHASE : pathname;
 }
+
+/** The parameter of a new purchase's address that names a booking to repeat. */
+export const AGAIN_PARAM = 'again';
+
+/** Opens a new purchase that repeats a booking's part. */
+export function buyAgainPath(bookingId: string): string {
+  return `${NEW_PURCHASE}?${AGAIN_PARAM}=${encodeURIComponent(bookingId)}`;
+}
