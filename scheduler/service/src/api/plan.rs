@@ -4,6 +4,7 @@ use super::access::Standing;
 use super::booking::{read_id, visible};
 use super::booking_watch::compacted;
 use super::capacity::sees_plant;
+use super::shop_floor::order_for_plant;
 use super::status::{self, refused};
 use super::stream::{self, Answers, Gone, Writer};
 use super::{Core, WATCH_PROGRESS, order};
@@ -13,9 +14,10 @@ use crate::wire::{agent, booking as wire, registry};
 use millpool_alliance::command::Caller;
 use millpool_alliance::line::{Occupation, Phase, Station, Use};
 use millpool_alliance::registry::Role;
-use millpool_alliance::{Booking, BookingId, Refusal, State};
+use millpool_alliance::{Booking, BookingId, Refusal, State, Status as BookingStatus};
 use millpool_messages::msg;
 use millpool_proto::v1;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 use tonic::Status;
@@ -48,6 +50,7 @@ pub(super) async fn get_plan(
     let overdue = |o: &Occupation| request.from_s == 0 && o.phase != Phase::Done;
     let mut rows = Vec::new();
     let (mut entries, mut changeovers) = (Vec::new(), Vec::new());
+    let mut bookings = BTreeSet::new();
     let wanted = state.stations().values().filter(|s| {
         (request.machine_id.is_empty() || s.id().as_str() == request.machine_id)
             && (request.plant_id.is_empty() || s.machine.plant.as_str() == request.plant_id)
@@ -58,7 +61,11 @@ pub(super) async fn get_plan(
             .line
             .iter()
             .filter(|o| (o.end > from || overdue(o)) && o.start < until)
-            .filter_map(|o| entry(&state, &caller, station, o, all))
+            .filter_map(|o| {
+                let shown = entry(&state, &caller, station, o, all)?;
+                bookings.extend(o.operation().map(|(id, _)| id.whole()));
+                Some(shown)
+            })
             .collect();
         if all || !shown.is_empty() {
             rows.push(row(station, from, until, all));
@@ -77,7 +84,26 @@ pub(super) async fn get_plan(
         entries,
         changeovers,
         last_disturbance: super::last_disturbance::of(&state, &caller),
+        labels: bookings.into_iter().filter_map(|id| label(&state, &caller, id)).collect(),
     })
+}
+
+/// The names of a booking that the caller sees in the plan; None if it may see neither.
+fn label(state: &State, caller: &Caller, id: BookingId) -> Option<v1::PlanLabel> {
+    let booking = state.bookings().get(&id)?;
+    let (part, reference) = match caller.role {
+        Role::Operator | Role::Auditor | Role::Buyer => {
+            (booking.order.part_name().0.to_owned(), booking.order.reference.clone())
+        }
+        Role::Member | Role::Agent if booking.status == BookingStatus::Held => return None,
+        Role::Member | Role::Agent => {
+            let order = order_for_plant(state, caller, id, &booking.order);
+            (order.details.unwrap_or_default().part, order.reference)
+        }
+    };
+
+    let has_name = !part.is_empty() || !reference.is_empty();
+    has_name.then(|| v1::PlanLabel { booking_id: id.to_string(), part, reference })
 }
 
 fn row(station: &Station, from: i64, until: i64, all: bool) -> v1::PlanRow {
