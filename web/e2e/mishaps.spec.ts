@@ -111,7 +111,7 @@ test('a remake shows its cost, keeps the order’s promise and can be dropped al
 
   await openAs(page, cluster, BUYER, `/orders/${bookingId}`);
   await expect(region(page, 'Summary')).toContainText('Remake promised by');
-  await expect(page.getByRole('group', { name: `Lot ${bookingId}`, exact: true }).getByRole('listitem')).toHaveText([
+  await expect(page.getByRole('group', { name: 'Lot 1', exact: true }).getByRole('listitem')).toHaveText([
     /Material/,
     /Finished嘉陵精密/,
     /Workpieces/,

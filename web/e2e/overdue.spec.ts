@@ -32,7 +32,7 @@ test('an order that was not started has a future date, one reason and a phone nu
 
   await openAs(page, cluster, BUYER, `/orders/${bookingId}`);
   const why = page.locator('.at-risk');
-  await expect(why.getByRole('listitem')).toHaveText([/no plant has reported its start/]);
+  await expect(why.getByRole('listitem')).toHaveText(['The plant has not started.']);
   await expect(why.getByRole('link', { name: '023-0000 0002' })).toHaveAttribute('href', 'tel:02300000002');
   await expect(why).not.toContainText('more capacity');
 });

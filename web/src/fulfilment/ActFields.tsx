@@ -30,7 +30,7 @@ import { OneOffField } from './OneOffField';
 import { makersOf, openTimes, rangeOf, RUN_MINUTES, SETUP_MINUTES } from './request';
 import { disagreementOf, isClaim, type Subject } from './steps';
 import { Events } from './Events';
-import { arrangerName, operationsName } from './words';
+import { arrangerName, hasLapsed, operationsName } from './words';
 
 const OPERATION_MAX_S = 30 * 86_400;
 
@@ -359,6 +359,7 @@ export function ActFields(props: Props): ReactNode {
     }
     case Action.ACCEPT_JOB:
     case Action.ACKNOWLEDGE: {
+      if (hasLapsed(job)) return <p>{t('You had not accepted this job.', '本厂未接单，无需加工。')}</p>;
       if (job!.stage === JobStage.ENDED)
         return (
           <p>

@@ -11,6 +11,7 @@ import { joined } from '../lib/text';
 import { Facts } from '../ui/Facts';
 import { Fold } from '../ui/Fold';
 import { PlainTable } from '../ui/PlainTable';
+import { lotName } from './words';
 
 function reasonName(reason: WaitReason, t: Translate): string {
   return {
@@ -47,9 +48,9 @@ function ownerName({ account, name, reason }: LotWait | LotDelay, t: Translate):
 }
 
 /** Names a lot, unless it is the booking's only one. */
-function lotNamer({ bookingId, jobs }: Fulfilment): (lotId: string) => string | false {
+function lotNamer({ bookingId, jobs }: Fulfilment, t: Translate): (lotId: string) => string | false {
   const hasLots = jobs.some((job) => job.bookingId !== bookingId);
-  return (lotId) => hasLots && lotId;
+  return (lotId) => hasLots && lotName(lotId, t);
 }
 
 /** Whom a lot waits for, and until when. */
@@ -73,13 +74,14 @@ export function Waits({ waits }: { waits: LotWait[] }): ReactNode {
 }
 
 export function Delays({ fulfilment }: { fulfilment: Fulfilment }): ReactNode {
-  const [t, format, lotName, { delays }] = [useT(), useFormat(), lotNamer(fulfilment), fulfilment];
+  const [t, format, { delays }] = [useT(), useFormat(), fulfilment];
+  const nameOf = lotNamer(fulfilment, t);
   if (delays.length === 0) return null;
   return (
     <Fold title={t(`Recorded delays (${delays.length})`, `延误记录（${delays.length}）`)}>
       <Facts
         items={delays.map((delay) => [
-          joined(lotName(delay.bookingId), ownerName(delay, t), reasonName(delay.reason, t)),
+          joined(nameOf(delay.bookingId), ownerName(delay, t), reasonName(delay.reason, t)),
           format.duration(delay.seconds),
         ])}
       />
@@ -91,7 +93,8 @@ export function Delays({ fulfilment }: { fulfilment: Fulfilment }): ReactNode {
 }
 
 export function Movements({ fulfilment }: { fulfilment: Fulfilment }): ReactNode {
-  const [t, format, lotName, { movements }] = [useT(), useFormat(), lotNamer(fulfilment), fulfilment];
+  const [t, format, { movements }] = [useT(), useFormat(), fulfilment];
+  const nameOf = lotNamer(fulfilment, t);
   if (movements.length === 0) return null;
   const title = t('Account of pieces', '工件台账');
   return (
@@ -105,7 +108,7 @@ export function Movements({ fulfilment }: { fulfilment: Fulfilment }): ReactNode
             cell: ({ placeName, atS, bookingId }) => (
               <>
                 {placeName}
-                <div className="small-print">{joined(format.dateTime(atS), lotName(bookingId))}</div>
+                <div className="small-print">{joined(format.dateTime(atS), nameOf(bookingId))}</div>
               </>
             ),
           },

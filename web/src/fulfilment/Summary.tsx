@@ -24,6 +24,7 @@ import { Notes } from '../orders/Notes';
 import { usePermissions } from '../orders/permissions';
 import { fixedPriceText } from '../orders/priceLines';
 import { Pill } from '../ui/Pill';
+import { BuyerPrice } from './BuyerPrice';
 import { DisagreementNote } from './DisagreementNote';
 import { OwnPlant } from './ownPlant';
 import { Place } from './Place';
@@ -33,6 +34,7 @@ import {
   arrangerName,
   cargoName,
   destinationOf,
+  firstArticleText,
   operationsName,
   piecesText,
   stageOf,
@@ -41,7 +43,11 @@ import {
 } from './words';
 
 export function CounterSummary({ counter }: { counter: Counter }): ReactNode {
-  const [t, format] = [useT(), useFormat()];
+  const [t, format, { isBuyer }] = [useT(), useFormat(), usePermissions()];
+  const fixedPrice = isBuyer
+    ? t('This plant’s price is then fixed, however long the work takes.', '该厂改为按件计价，与用时无关。')
+    : fixedPriceText(counter.fenPerPiece, t, format);
+
   return (
     <div className="quoted">
       <b>
@@ -54,7 +60,7 @@ export function CounterSummary({ counter }: { counter: Counter }): ReactNode {
           `, including ${format.money(counter.oneOffFen)} one-off`,
           `，含一次性费用 ${format.money(counter.oneOffFen)}`,
         )}
-      {counter.fenPerPiece > 0 && <div>{fixedPriceText(counter.fenPerPiece, t, format)}</div>}
+      {counter.fenPerPiece > 0 && <div>{fixedPrice}</div>}
       <div>{counter.reason || t('The first pieces took longer than planned.', '前几件的实际工时超出定额。')}</div>
     </div>
   );
@@ -70,14 +76,10 @@ export function RemakeMark({ of }: { of: { isRemake: boolean; promisedByS: bigin
 }
 
 export function FirstArticleMark({ job }: { job: PlantJob }): ReactNode {
-  const t = useT();
-  const firstArticle = {
-    [FirstArticle.UNSPECIFIED]: null,
-    [FirstArticle.REQUIRED]: <Pill tone="warning">{t('First article required', '需首件确认')}</Pill>,
-    [FirstArticle.SUBMITTED]: <Pill tone="warning">{t('First article submitted', '首件已提交')}</Pill>,
-    [FirstArticle.APPROVED]: <Pill tone="good">{t('First article approved', '首件已确认')}</Pill>,
-  }[job.firstArticle];
-  return job.stage !== JobStage.ENDED && firstArticle;
+  const text = firstArticleText(job, useT());
+  if (!text || job.stage === JobStage.ENDED) return null;
+
+  return <Pill tone={job.firstArticle === FirstArticle.APPROVED ? 'good' : 'warning'}>{text}</Pill>;
 }
 
 function PlannedPay({ job: { payFen, netPayFen, ownCostFen, stage } }: { job: PlantJob }): ReactNode {
@@ -96,11 +98,12 @@ function PlannedPay({ job: { payFen, netPayFen, ownCostFen, stage } }: { job: Pl
   );
 }
 
-/** The plant's pay, and a fixed price, which the buyer sees too. */
+/** The plant's pay and its fixed price. The buyer sees the order's unit price instead. */
 export function Pay({ job }: { job: PlantJob }): ReactNode {
   const t = useT();
   const format = useFormat();
-  const isFixed = job.fenPerPiece > 0 && job.stage !== JobStage.ENDED;
+  const { isBuyer } = usePermissions();
+  const isFixed = !isBuyer && job.fenPerPiece > 0 && job.stage !== JobStage.ENDED;
 
   return (
     <>
@@ -135,7 +138,7 @@ function JobSummary({ job, withDisagreement }: { job: PlantJob; withDisagreement
   const [tone, stage] = stageOf(job, t);
   const isOwn = use(OwnPlant) === job.plantId;
   const isEnded = job.stage === JobStage.ENDED;
-  const start = job.stage < JobStage.RUNNING && job.assignments[0]?.startS;
+  const start = job.stage < JobStage.RUNNING && !job.finishByS && job.assignments[0]?.startS;
   return (
     <>
       <div className="row">
@@ -151,11 +154,12 @@ function JobSummary({ job, withDisagreement }: { job: PlantJob; withDisagreement
               !isBuyer && job.buyerName,
               names.materialName(job.material),
               piecesText(isEnded ? job.quantity : job.piecesArriving, job.quantity, t),
-              job.workS > 0 && format.duration(job.workS),
+              !isBuyer && job.workS > 0 && format.duration(job.workS),
               !!start && t(`starts ${format.dateTime(start)}`, `${format.dateTime(start)} 开工`),
             )}
       </div>
       {isOwn && job.stage === JobStage.OFFERED && !job.slot && <StatedTimes job={job} />}
+      {isBuyer && !isEnded && !job.slot && <BuyerPrice job={job} />}
       <Pay job={job} />
       <SuppliesNote job={job} />
       <ProvisionalNote job={job} />

@@ -21,8 +21,8 @@ import { EnquiryLines } from './EnquiryLine';
 import { notePath, useLotPath } from './paths';
 import { Place } from './Place';
 import { Summary } from './Summary';
-import { choicesOn, deadlineOf, headingOf, isDisagreement, isNotice, isWork, subjectOf } from './todos';
-import { lotTitle } from './words';
+import { choicesOn, deadlineOf, dueOf, headingOf, isDisagreement, isNotice, isWork, subjectOf } from './todos';
+import { hasLapsed, lotTitle } from './words';
 
 const BillingLine = lazy(() => import('./BillingLine'));
 const UnreadLine = lazy(() => import('./UnreadLine'));
@@ -82,7 +82,9 @@ function Line({ todo, now, hasTitle, isRepeat }: LineProps): ReactNode {
   const [t, format, pathOf, Work] = [useT(), useFormat(), useLotPath(), use(WorkButtons)];
   const [subject, heading] = [subjectOf(todo), headingOf(todo, t)];
   const { actions, more } = choicesOn(todo);
-  const isUrgent = !todo.isWaiting && isNotice(todo);
+  const isUrgent = !todo.isWaiting && isNotice(todo) && !hasLapsed(todo.job);
+  const dueS = dueOf(todo);
+  const isOverdue = dueS < now && !hasLapsed(todo.job);
   const isDelivery = todo.kind === TodoKind.RECEIVE && awaitsReceipt(todo.transfer);
 
   return (
@@ -99,8 +101,8 @@ function Line({ todo, now, hasTitle, isRepeat }: LineProps): ReactNode {
         {isWork(todo) && <WorkFacts todo={todo} />}
         <UnmadeNote todo={todo} />
         {todo.dispute && <div>{todo.dispute.name + t(': ', '：') + todo.dispute.reason}</div>}
-        {todo.dueS > 0 && !isDisagreement(todo) && (
-          <div className={todo.dueS < now ? 'overdue' : 'muted'}>{deadlineOf(todo, format.dateTime(todo.dueS), t)}</div>
+        {dueS > 0 && !isDisagreement(todo) && (
+          <div className={isOverdue ? 'overdue' : 'muted'}>{deadlineOf(todo, format.dateTime(dueS), t)}</div>
         )}
       </div>
       <div className="subject-actions">

@@ -11,7 +11,7 @@ import {
 } from '../gen/millpool/v1/fulfilment_pb';
 import type { Translate } from '../i18n';
 import { isContested, type Subject, targetOf } from './steps';
-import { cargoName } from './words';
+import { cargoName, finishByText, hasLapsed } from './words';
 
 /** The actions that settle each kind of line, the usual one first. */
 const ANSWERS: Partial<Record<TodoKind, Action[]>> = {
@@ -115,7 +115,7 @@ export function choicesBeside(subject: Subject, lines: Todo[]): Choices {
 }
 
 export function headingOf(todo: Todo, t: Translate): string {
-  const { kind, slot, isWaiting, dueS, operation, transfer, drawingRevision } = todo;
+  const { kind, slot, isWaiting, dueS, operation, transfer, drawingRevision, job } = todo;
   if (slot && kind === TodoKind.START) return t('Hand over the machine', '按时租用，待交机');
   if (slot && kind === TodoKind.FINISH) return t('The buyer has the machine', '设备租用中');
   if (slot && kind === TodoKind.DECIDE_UNPLACED) return t('The slot cannot be kept', '预订时段无法保留');
@@ -141,7 +141,7 @@ export function headingOf(todo: Todo, t: Translate): string {
       t('The plant has not acknowledged the new drawing', '等待工厂确认新图纸'),
     ],
     [TodoKind.ACKNOWLEDGE_END]: [
-      t('Stop work on this job', '任务已终止，请停止加工'),
+      hasLapsed(job) ? t('The offer has lapsed', '派单已失效') : t('Stop work on this job', '任务已终止，请停止加工'),
       t('The plant has not acknowledged the end', '等待工厂确认停工'),
     ],
     [TodoKind.SUBMIT_FIRST_ARTICLE]: [
@@ -181,7 +181,11 @@ export function headingOf(todo: Todo, t: Translate): string {
             t('The buyer has stopped the job: state your finished pieces', '需求方已中止任务，请填报已完成数量'),
             t('The plant is counting its finished pieces', '等待工厂填报已完成数量'),
           ]
-        : [t('The job is held up: stop it or wait', '任务长时间受阻，可中止或继续等待')],
+        : [
+            job?.stage === JobStage.RUNNING
+              ? t('The job is held up: stop it or wait', '加工停滞，可中止或继续等待')
+              : t('The plant has not started: stop the job or wait', '工厂未开工，可中止或继续等待'),
+          ],
     [TodoKind.RESOLVE_DISPUTE]: [
       t('Decide a dispute', '异议待裁定'),
       t('The operator has the dispute', '等待运营方裁定'),
@@ -191,9 +195,15 @@ export function headingOf(todo: Todo, t: Translate): string {
   return isWaiting ? waiting : due;
 }
 
+/** When a line is due. A plant that has stated a lead time owes that date, and not the plan's. */
+export function dueOf(todo: Todo): bigint {
+  return (isWork(todo) && todo.job?.finishByS) || todo.dueS;
+}
+
 /** When the line is due, with what happens then if nobody acts. */
 export function deadlineOf(todo: Todo, time: string, t: Translate): string {
   if (isNotice(todo)) return time;
+  if (isWork(todo) && todo.job?.finishByS) return finishByText(time, t);
   if (todo.slot && todo.kind === TodoKind.FINISH) return t(`Ends by itself on ${time}`, `${time} 自动结束`);
   if (todo.kind === TodoKind.DECIDE_STOP)
     return t(`After ${time}, the last progress report counts`, `${time} 前未填报，以最近一次进度为准`);

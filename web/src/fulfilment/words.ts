@@ -1,9 +1,11 @@
 /** Jobs and transfers in words. */
 
 import {
+  Acceptance,
   Arranger,
   Cargo,
   EndCause,
+  FirstArticle,
   JobStage,
   type PartTransfer,
   type PlantJob,
@@ -99,15 +101,47 @@ export function piecesText(arriving: number, ordered: number, t: Translate): str
     : t(`${arriving} pcs arriving, of ${ordered}`, `来料 ${arriving} 件（订单 ${ordered} 件）`);
 }
 
-/** References may repeat, so the booking id is always there. */
-export function lotTitle({
-  reference,
-  part,
-  bookingId,
-}: {
+/** An order's further lots have ids such as b000001-2, and are told apart by that number. */
+export function withLotNumber(name: string, lotId: string): string {
+  const number = lotId.split('-')[1];
+
+  return name && number ? `${name} (${number})` : name || lotId;
+}
+
+/** A lot among its order's others. */
+export function lotName(lotId: string, t: Translate): string {
+  const number = lotId.split('-')[1] ?? 1;
+
+  return t(`Lot ${number}`, `第 ${number} 批`);
+}
+
+interface Named {
   reference?: string;
   part?: string;
   bookingId: string;
-}): string {
-  return joined(reference, part !== reference && part, bookingId);
+}
+
+/** The buyer's number and the part. Millpool's id names only a lot that has neither. */
+export function lotTitle({ reference = '', part = '', bookingId }: Named): string {
+  const isInReference = ` ${reference} `.includes(` ${part} `);
+
+  return withLotNumber(joined(reference, !isInReference && part), bookingId);
+}
+
+/** It has ended before its plant agreed to it, so there is no work to stop. */
+export function hasLapsed(job: PlantJob | undefined): boolean {
+  return job?.stage === JobStage.ENDED && job.acceptance === Acceptance.NEVER;
+}
+
+export function finishByText(time: string, t: Translate): string {
+  return t(`Finish by ${time}`, `${time} 前完工`);
+}
+
+export function firstArticleText({ firstArticle }: PlantJob, t: Translate): string {
+  return {
+    [FirstArticle.UNSPECIFIED]: '',
+    [FirstArticle.REQUIRED]: t('First article required', '需首件确认'),
+    [FirstArticle.SUBMITTED]: t('First article submitted', '首件已提交'),
+    [FirstArticle.APPROVED]: t('First article approved', '首件已确认'),
+  }[firstArticle];
 }

@@ -10,6 +10,7 @@ import { IncompletePlants } from '../profile/IncompletePlants';
 import { useFindings } from './cluster/findings';
 import { Warnings } from './cluster/Warnings';
 import { useLacksFairOutcomes, useMachines } from './data';
+import { UnansweredEnquiries } from './orders/UnansweredEnquiries';
 import { FirstSteps } from './plan/FirstSteps';
 import { FairOutcomesPrompt } from './settings/FairOutcomes';
 
@@ -19,20 +20,23 @@ export default function OperatorTodoPage(): ReactNode {
   const alert = (to: string, text: string): ReactNode => (
     <Alert type="warning" showIcon title={<Link to={to}>{text}</Link>} />
   );
+  const { incompletePlants = [], unansweredEnquiries = [] } = useTodos(TODO_PAGE_SIZE).data ?? {};
   const notice = (
     <>
       <FairOutcomesPrompt />
       {!!atRisk && alert('/orders', t(`Promises at risk: ${atRisk}`, `${atRisk} 个订单交期有风险`))}
       {!!disputes && alert('/billing?tab=disputes', t(`Open disputes: ${disputes}`, `${disputes} 项异议待裁定`))}
+      <UnansweredEnquiries enquiries={unansweredEnquiries} />
       <Warnings />
     </>
   );
-  const incomplete = useTodos(TODO_PAGE_SIZE).data?.incompletePlants ?? [];
   const isPrompted = useLacksFairOutcomes();
-  const hasNotices = Boolean(useFindings().data?.findings.length || atRisk || disputes || isPrompted);
+  const hasNotices = Boolean(
+    useFindings().data?.findings.length || atRisk || disputes || isPrompted || unansweredEnquiries.length,
+  );
   return (
     <TodoPage notice={notice} hasNotices={hasNotices} empty={machines?.length === 0 && <FirstSteps />}>
-      <IncompletePlants plants={incomplete} />
+      <IncompletePlants plants={incompletePlants} />
     </TodoPage>
   );
 }

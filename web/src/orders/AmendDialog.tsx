@@ -26,8 +26,10 @@ import { RouteFields } from './form/RouteFields';
 import { SupplyFields } from './form/SupplyFields';
 import { useUploads } from './form/uploads';
 import { Notes } from './Notes';
+import { useHidesTimes } from './permissions';
 import { Scope } from './Scope';
 import { hasBegun } from './status';
+import { unitPriceFen } from './unitPrice';
 
 function Changes({ before, after }: { before: Booking; after: Booking }): ReactNode {
   const [t, format] = [useT(), useFormat()];
@@ -35,6 +37,7 @@ function Changes({ before, after }: { before: Booking; after: Booking }): ReactN
   const rows: [string, (booking: Booking) => string][] = [
     [t('Quantity', '数量'), ({ order }) => format.number(order?.quantity ?? 0)],
     [t('Promised by', '承诺交期'), ({ promise }) => format.dateTime(promise?.byS ?? 0)],
+    [t('Unit price', '单价'), ({ promise, order }) => format.money(unitPriceFen(promise!.price!, order!.quantity))],
     [t('Price', '总价'), ({ promise }) => format.money(promise?.price?.totalFen ?? 0)],
   ];
   const [old, next] = [before, after].map(({ order }) => order?.details?.drawings ?? []) as [Drawing[], Drawing[]];
@@ -93,6 +96,7 @@ export default function AmendDialog({ booking, onClose }: { booking: Booking; on
   const [t, server, { materials }] = [useT(), useServerText(), useCatalogue()];
   // The page's booking is live. The server refuses the amendment if the order is no longer this one.
   const [baseOrder] = useState(booking.order!);
+  const hidesTimes = useHidesTimes(baseOrder);
   const [store] = useState(() => new Store(draftOf(baseOrder)));
   const [draft, uploads] = [useStore(store), useUploads(store)];
   const [preview, setPreview] = useState<AmendBookingResponse>();
@@ -186,7 +190,7 @@ export default function AmendDialog({ booking, onClose }: { booking: Booking; on
                 : t('You see the new date and price before anything changes.', '确认之前，您会先看到新的交期和价格。')}
             </div>
             <PartFields />
-            {!hasBegun(booking) && <RouteFields />}
+            {!hasBegun(booking) && !hidesTimes && <RouteFields />}
             <SupplyFields />
             <LimitFields />
             <DrawingFields uploads={uploads} onFiles={uploads.add} />

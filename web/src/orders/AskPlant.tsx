@@ -1,25 +1,33 @@
 import type { ReactNode } from 'react';
 import { Place } from '../fulfilment/Place';
-import { type Assignment, type Booking, OperationState } from '../gen/millpool/v1/booking_pb';
+import { type Assignment, type Booking, BookingStatus, OperationState } from '../gen/millpool/v1/booking_pb';
 import type { Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../i18n';
 import { useNow } from '../lib/clock';
 
-/** The first operation whose planned time has passed without a reported start. */
-export function useOverdueAssignment({ assignments, atRisk }: Booking): Assignment | undefined {
+/** The operation whose plant owes a report: the first that is past its planned time, or the last one of unsent parts. */
+export function useOverdueAssignment({ assignments, atRisk, status }: Booking): Assignment | undefined {
   const now = useNow();
-  return assignments.find(({ state, endS }) => atRisk && state === OperationState.PLANNED && endS <= now);
+  if (!atRisk) return undefined;
+  if (status === BookingStatus.COMPLETED) return assignments.at(-1);
+
+  return assignments.find(({ state, endS }) => state !== OperationState.FINISHED && endS <= now);
 }
 
-/** The one remedy for work that has not started: its plant's contact. */
-export function AskPlant({ plantId, fulfilment }: { plantId: string; fulfilment?: Fulfilment }): ReactNode {
+/** The one remedy for an overdue report: its plant's contact. */
+export function AskPlant({ assignment, fulfilment }: { assignment: Assignment; fulfilment?: Fulfilment }): ReactNode {
   const t = useT();
   const stops = fulfilment?.transfers.flatMap(({ from, to }) => [from, to]) ?? [];
-  const stop = stops.find((it) => it?.plantId === plantId && !it.isOutside);
+  const stop = stops.find((it) => it?.plantId === assignment.plantId && !it.isOutside);
+  const advice = {
+    [OperationState.PLANNED]: t('Ask the plant when it will start.', '请联系工厂，确认何时开工。'),
+    [OperationState.RUNNING]: t('Ask the plant when it will finish.', '请联系工厂，确认何时完工。'),
+    [OperationState.FINISHED]: t('Ask the plant when it will send them.', '请联系工厂，确认何时发货。'),
+  }[assignment.state];
 
   return (
     <>
-      <p>{t('Ask the plant when it will start.', '请联系工厂，确认何时开工。')}</p>
+      <p>{advice}</p>
       {stop && <Place stop={stop} />}
     </>
   );

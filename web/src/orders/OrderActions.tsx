@@ -9,17 +9,16 @@ import { useStepPreview } from '../fulfilment/preview';
 import { type Booking, BookingStatus } from '../gen/millpool/v1/booking_pb';
 import { Cargo, type Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
 import { OvertimePayer } from '../gen/millpool/v1/overtime_pb';
-import { TimesSource } from '../gen/millpool/v1/quotation_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { useParam } from '../lib/useParam';
 import { useOvertime } from '../overtime/api';
-import { useStartPurchase } from '../purchase/start';
+import { buyAgainPath } from '../purchase/paths';
+import { LinkButton } from '../ui/LinkButton';
 import { Loaded } from '../ui/Loaded';
 import { ProblemAlert } from '../ui/ProblemAlert';
 import { bookingService } from './api';
 import { DeliveryDialog } from './DeliveryDialog';
-import { reorderOf, untimed } from './form/draft';
 import { usePermissions } from './permissions';
 import { hasBegun, isOpen } from './status';
 
@@ -128,9 +127,9 @@ function CancelDialog({ booking, fulfilment, onClose }: Props & { onClose: () =>
   );
 }
 
-/** Reorder, amend and cancel, as far as the role and the order's status allow. */
+/** Buy again, amend and cancel, as far as the role and the order's status allow. */
 export function OrderActions({ booking, fulfilment }: Props): ReactNode {
-  const [t, start, { isBuyer, mayAct }] = [useT(), useStartPurchase(), usePermissions()];
+  const [t, { isBuyer, mayAct }] = [useT(), usePermissions()];
   const [dialog, setDialog] = useParam('dialog');
   const close = (): void => setDialog(undefined);
   const isSlot = Boolean(booking.order?.options?.slot);
@@ -140,19 +139,11 @@ export function OrderActions({ booking, fulfilment }: Props): ReactNode {
     fulfilment?.hasFairOutcomes &&
     fulfilment.transfers.some(({ cargo, sentAtS, receivedAtS }) => cargo === Cargo.PARTS && !sentAtS && !receivedAtS);
 
-  function reorder(): void {
-    const makers = booking.delivery && [...new Set(booking.assignments.map(({ plantId }) => plantId))].slice(0, 16);
-    const draft = reorderOf(booking.order!, makers);
-    const wasFixed = fulfilment?.jobs.some(({ fenPerPiece }) => fenPerPiece > 0n);
-    const row = wasFixed
-      ? { draft: untimed(draft), suggestsRoute: true }
-      : { draft, timesSource: TimesSource.EARLIER_ORDER };
-    start({ rows: [row] });
-  }
-
   return (
     <>
-      {isBuyer && mayAct && !isSlot && <Button onClick={reorder}>{t('Reorder', '再来一单')}</Button>}
+      {isBuyer && mayAct && !isSlot && (
+        <LinkButton to={buyAgainPath(booking.id)}>{t('Buy again', '再次采购')}</LinkButton>
+      )}
       {mayAct && isOpen(booking) && (
         <>
           {!isSlot && <Button onClick={() => setDialog('amend')}>{t('Amend', '修改订单')}</Button>}

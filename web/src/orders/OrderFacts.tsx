@@ -13,10 +13,11 @@ import { useFormat } from '../lib/format';
 import { partName } from '../parts/name';
 import { joined } from '../lib/text';
 import { type Fact, Facts } from '../ui/Facts';
+import { Fold } from '../ui/Fold';
 import { useBuyerName, usePlants } from './api';
 import { handoverName, releaseName, supplyName } from './options';
+import { OrderPrice } from './OrderPrice';
 import { usePermissions } from './permissions';
-import { PriceFacts } from './PriceFacts';
 import { Scope } from './Scope';
 import { stockText } from './stock';
 import { promisesArrival } from './supplies';
@@ -30,6 +31,7 @@ export function OrderFacts({ booking, fulfilment }: { booking: Booking; fulfilme
   const order = booking.order!;
   const { options, details, supplies } = order;
   const source = /^([PQ]\d{8}-\d+)\/\d+$/.exec(details?.line ?? '')?.[1];
+  const sourceName = (source?.startsWith('P') && booking.purchaseNumber) || source;
   const memberNames = useMemberNames();
   const delivery: Fact[] = [
     [
@@ -51,7 +53,7 @@ export function OrderFacts({ booking, fulfilment }: { booking: Booking; fulfilme
             [t('Part number', '图号'), partName(details)],
             [
               source?.startsWith('P') ? t('Purchase', '采购单') : t('Quotation', '报价单'),
-              source && (isBuyer && mayAct ? <Link to={`/purchases/${source}`}>{source}</Link> : source),
+              source && (isBuyer && mayAct ? <Link to={`/purchases/${source}`}>{sourceName}</Link> : sourceName),
             ],
             [t('Material', '材料'), names.materialName(order.material)],
             [t('Quantity', '数量'), `${format.number(order.quantity)} ${t('pcs', '件')}`],
@@ -73,16 +75,19 @@ export function OrderFacts({ booking, fulfilment }: { booking: Booking; fulfilme
             [t('Excluded plants', '排除的工厂'), order.excludedPlants.map(plantName).join('\n')],
             [t('Excluded companies', '排除的企业'), memberNames(options?.excludedMembers)],
             [t('Only these companies', '仅限以下企业'), memberNames(options?.allowedMembers)],
+            [t('Millpool’s id', '平台编号'), booking.id],
           ]}
         />
       </section>
       <section className="panel">
         <h2>{t('Promised price and terms', '承诺价与条款')}</h2>
-        <PriceFacts price={booking.promise?.price} lines={booking.priceLines} carbon={booking.promise?.carbon} />
+        <OrderPrice booking={booking} />
         <div className="order-scope">
           <Scope order={order} isArrival={promisesArrival(booking)} />
         </div>
-        <Terms terms={booking.commercialTerms} hasLines={hasOtherCosts(booking)} />
+        <Fold title={t('Terms', '商务条款')}>
+          <Terms terms={booking.commercialTerms} hasLines={hasOtherCosts(booking)} />
+        </Fold>
       </section>
       {fulfilment?.drawingRevisions.some(({ drawings }) => drawings.length > 0) ? (
         <Revisions fulfilment={fulfilment} />

@@ -4,10 +4,12 @@ import { useLocation, useParams } from 'react-router';
 import { useCharges } from '../billing/api';
 import { BookingCharges } from '../billing/BookingCharges';
 import { useFulfilment } from '../fulfilment/api';
+import { EnquiryMessages } from '../fulfilment/EnquiryMessages';
 import { Story } from '../fulfilment/story/Story';
 import { Timeline } from '../fulfilment/Timeline';
 import { TodoList } from '../fulfilment/TodoList';
 import { nextSteps } from '../fulfilment/todos';
+import { lotTitle } from '../fulfilment/words';
 import { type Booking, BookingStatus, type Note } from '../gen/millpool/v1/booking_pb';
 import type { Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
 import { SlotDetails } from '../hourly/SlotDetails';
@@ -15,7 +17,6 @@ import { useT } from '../i18n';
 import { useForecast } from '../learning/api';
 import { confidenceText } from '../learning/confidence';
 import { useFormat } from '../lib/format';
-import { joined } from '../lib/text';
 import { useSessions } from '../remote/api';
 import SessionList from '../remote/SessionList';
 import { Facts } from '../ui/Facts';
@@ -36,6 +37,7 @@ import { RouteProgress } from './RouteProgress';
 import { ShortDelivery } from './ShortDelivery';
 import { isClosing, isOpen, isShort, OrderStatus } from './status';
 import { promiseName, promisesArrival } from './supplies';
+import { unitPriceFen } from './unitPrice';
 import './orders.css';
 
 /** The navigation state with which the quote page opens a new order. */
@@ -73,7 +75,7 @@ function Summary({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
   const [t, format] = [useT(), useFormat()];
   const oneOffFen = fulfilment?.isTracked ? oneOffOf(fulfilment, booking) : 0n;
   const remake = fulfilment?.lots.filter(({ isRemake, acceptedAtS }) => isRemake && !acceptedAtS).at(-1);
-  const { promise, delivery, completesAtS } = booking;
+  const { promise, delivery, completesAtS, order } = booking;
   const charges = useCharges(booking.id).data;
   const { likelyByS = 0n, confidenceBp = 0 } = useForecast(booking) ?? {};
   const isCompleted = booking.status === BookingStatus.COMPLETED;
@@ -87,12 +89,13 @@ function Summary({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
         items={[
           [promiseName(isArrival, t), (isOpen(booking) || isCompleted) && format.dateTime(promise?.byS ?? 0)],
           [t('Remake promised by', '补做承诺交期'), isOpen(booking) && remake && format.dateTime(remake.promisedByS)],
-          [t('Confidence now', '当前按期把握'), confidenceBp > 0 && confidenceText(confidenceBp)],
+          [t('Chance of being on time', '按期概率'), confidenceBp > 0 && confidenceText(confidenceBp)],
           likelyByS > 0
             ? [likely, format.dateTime(likelyByS)]
             : [t('Planned completion', '预计完工'), isOpen(booking) && planned],
           [t('Completed on', '完工时间'), isCompleted && planned],
           [t('Good pieces', '合格数量'), isCompleted && delivery?.piecesGood],
+          [t('Unit price', '单价'), promise?.price && format.money(unitPriceFen(promise.price, order!.quantity))],
           [t('Price at most', '价格上限'), format.money(promise?.price?.totalFen ?? 0)],
           [t('Plus one-off costs', '另加一次性费用'), oneOffFen > 0 && format.money(oneOffFen)],
           [
@@ -111,7 +114,11 @@ function Why({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfilmen
   const [isAsked, setAsked] = useState(false);
   const overdue = useOverdueAssignment(booking);
   const isLate = [booking.completesAtS, booking.promise?.byS ?? 0n].some((time) => time > booking.order!.dueS);
-  if (!isOpen(booking) || !mayAct) return null;
+  const isUnsent = booking.atRisk && booking.status === BookingStatus.COMPLETED;
+  // A plant's answer has settled the price and the date.
+  const isSettled = booking.order?.options?.answer && !booking.atRisk;
+  if (!(isOpen(booking) || isUnsent) || isSettled || !mayAct) return null;
+
   const late = isLate
     ? t('Why it is later than the due date', '为何晚于期望交期')
     : t('Could it be sooner or cheaper?', '能否更快或更省？');
@@ -123,7 +130,7 @@ function Why({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfilmen
         <Explanation
           about={{ bookingId: booking.id }}
           version={`${booking.id} ${booking.revision} ${booking.atRisk}`}
-          remedy={overdue && <AskPlant plantId={overdue.plantId} fulfilment={fulfilment} />}
+          remedy={overdue && <AskPlant assignment={overdue} fulfilment={fulfilment} />}
         />
       ) : (
         <Button onClick={() => setAsked(true)}>{t('Analyse the schedule', '分析排产')}</Button>
@@ -168,6 +175,7 @@ function Details({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
         </div>
         <div className="stack">
           {fulfilment?.isTracked && <Timeline fulfilment={fulfilment} />}
+          {fulfilment && <EnquiryMessages fulfilment={fulfilment} />}
           <OrderFacts booking={booking} fulfilment={fulfilment} />
           {!booking.atRisk && <Why booking={booking} />}
           <Disturbances disturbances={booking.disturbances} />
@@ -187,17 +195,15 @@ export default function OrderPage(): ReactNode {
   const booking = query.data && { ...query.data, stage: newerStage || query.data.stage };
   // The buyer's area follows all of its orders already.
   useBookingWatch(isBuyer || !booking ? undefined : id);
+  const name = lotTitle({ reference: booking?.order?.reference, part: booking?.order?.details?.part, bookingId: id });
   const hint = booking && (
     <div className="row" style={{ marginTop: 4 }}>
       <OrderStatus booking={booking} />
-      <span>{booking.id}</span>
     </div>
   );
   return (
     <Page
-      title={
-        joined(...new Set([booking?.order?.reference, booking?.order?.details?.part])) || t(`Order ${id}`, `订单 ${id}`)
-      }
+      title={name === id ? t(`Order ${id}`, `订单 ${id}`) : name}
       hint={hint}
       actions={booking && <OrderActions booking={booking} fulfilment={fulfilment} />}
     >

@@ -5,12 +5,13 @@ import { classId, useCatalogue } from '../api/catalogue';
 import { type Assignment, type Booking, BookingStatus, OperationState } from '../gen/millpool/v1/booking_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
+import { joined } from '../lib/text';
 import { PlantLink } from '../profile/PlantLink';
 import { OpenSessionButton } from '../remote/OpenSessionButton';
 import { Pill } from '../ui/Pill';
 import { useMachineName, usePlants } from './api';
 import { countSourceText } from './countSource';
-import { usePermissions } from './permissions';
+import { useHidesTimes, usePermissions } from './permissions';
 import { isOpen } from './status';
 
 function AssignmentLine({ booking, assignment }: { booking: Booking; assignment: Assignment }): ReactNode {
@@ -76,6 +77,7 @@ function OutsideLine({ name, waitS }: { name: string; waitS: number }): ReactNod
 export function RouteProgress({ booking }: { booking: Booking }): ReactNode {
   const [t, format, names] = [useT(), useFormat(), useCatalogue()];
   const order = booking.order!;
+  const hidesTimes = useHidesTimes(order);
   return (
     <ol className="route-progress">
       <OutsideLine name={order.outsideStepBefore} waitS={order.waitBeforeS} />
@@ -85,6 +87,11 @@ export function RouteProgress({ booking }: { booking: Booking }): ReactNode {
         const isPlaced = placed >= order.quantity;
         const isDone = isPlaced && assignments.every(({ state }) => state === OperationState.FINISHED);
         const each = format.number((operation.runMsPerPiece / 1000 || operation.runSPerPiece) / 60, 2);
+        const time = operation.runSPerPiece
+          ? t(`${each} min per piece`, `单件 ${each} 分钟`)
+          : format.duration(operation.runSPerLot);
+        const tolerance = operation.toleranceUm > 0 && `${t('tolerance', '公差')} ${operation.toleranceUm / 1000} mm`;
+
         return (
           <Fragment key={index}>
             <li>
@@ -93,12 +100,7 @@ export function RouteProgress({ booking }: { booking: Booking }): ReactNode {
               </span>
               <h3>
                 {names.className(classId(operation))}{' '}
-                <span className="muted">
-                  {operation.runSPerPiece
-                    ? t(`${each} min per piece`, `单件 ${each} 分钟`)
-                    : format.duration(operation.runSPerLot)}
-                  {operation.toleranceUm > 0 && ` · ${t('tolerance', '公差')} ${operation.toleranceUm / 1000} mm`}
-                </span>
+                <span className="muted">{joined(!hidesTimes && time, tolerance)}</span>
               </h3>
               {assignments.map((assignment) => (
                 <AssignmentLine key={assignment.subLot} booking={booking} assignment={assignment} />

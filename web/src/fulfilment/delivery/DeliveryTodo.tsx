@@ -8,6 +8,7 @@ import { Actions } from '../Actions';
 import { notePath, useLotPath } from '../paths';
 import { OtherEnd } from '../Summary';
 import { answersTo, deadlineOf, headingOf } from '../todos';
+import { withLotNumber } from '../words';
 import { ReceiveButton } from './ReceiveButton';
 import { purchaseOf } from './todoGroups';
 import { UnmadeNote } from './UnmadeNote';
@@ -19,7 +20,7 @@ function Part({ todo: { part, bookingId, transfer, lot } }: { todo: Todo }): Rea
 
   return (
     <div>
-      <Link to={pathOf(bookingId)}>{part || bookingId}</Link> · {t(`${pieces} pcs`, `${pieces} 件`)}
+      <Link to={pathOf(bookingId)}>{withLotNumber(part, bookingId)}</Link> · {t(`${pieces} pcs`, `${pieces} 件`)}
     </div>
   );
 }

@@ -26,7 +26,6 @@ export function NoteLines({ lines }: { lines: Line[] }): ReactNode {
             <tr key={noteNumber(transfer)}>
               <td>
                 <b>{partName(line)}</b>
-                <div className="muted">{noteNumber(transfer)}</div>
               </td>
               <td>{names.materialName(line.material)}</td>
               <td>{t(`${transfer.pieces} pcs`, `${transfer.pieces} 件`)}</td>

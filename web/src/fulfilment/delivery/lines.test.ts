@@ -13,5 +13,5 @@ test('finished parts wait only for unfinished ones of the same delivery', () => 
 
 test('the sub-lots of a part have different names', () => {
   const lots = ['b000001', 'b000001-2'].map((id) => ({ ...line(id, '', true), part: '底板' }));
-  expect(lots.map(lineName)).toEqual(['底板', '底板 (b000001-2)']);
+  expect(lots.map(lineName)).toEqual(['底板', '底板 (2)']);
 });

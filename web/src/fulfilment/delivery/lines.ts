@@ -3,6 +3,7 @@
 import { Action, Cargo, type DeliveryLine, type PartTransfer } from '../../gen/millpool/v1/fulfilment_pb';
 import type { Translate } from '../../i18n';
 import { partName } from '../../parts/name';
+import { withLotNumber } from '../words';
 
 /** Parts that are reported as sent within this time are on one vehicle. */
 const SAME_TRIP_S = 1800;
@@ -15,14 +16,11 @@ export interface Anchor {
   id?: number;
 }
 
-/** An order's further lots have ids such as b000001-2, which tell their lines apart. */
 export function lineName(line: Line): string {
-  const { bookingId } = line.transfer;
-  const name = partName(line);
-  return name && bookingId.includes('-') ? `${name} (${bookingId})` : name || bookingId;
+  return withLotNumber(partName(line), line.transfer.bookingId);
 }
 
-/** Statements show the same number. */
+/** Identifies a transfer. A delivery note has the number of its first line, and statements show the same. */
 export function noteNumber({ bookingId, id }: PartTransfer): string {
   return `${bookingId}-T${id}`;
 }

@@ -1,29 +1,45 @@
 import type { ReactNode } from 'react';
 import { classId, useCatalogue } from '../../api/catalogue';
-import { type Operation, OperationState } from '../../gen/millpool/v1/booking_pb';
+import { type Assignment, OperationState, type Order } from '../../gen/millpool/v1/booking_pb';
 import { JobStage, type PlantJob } from '../../gen/millpool/v1/fulfilment_pb';
 import { hoursText } from '../../hourly/words';
-import { useT } from '../../i18n';
-import { useFormat } from '../../lib/format';
+import { type Translate, useT } from '../../i18n';
+import { nowS } from '../../lib/clock';
+import { type Format, useFormat } from '../../lib/format';
 import { joined } from '../../lib/text';
 import { useMachineName } from '../../orders/api';
 import { countSourceText } from '../../orders/countSource';
-import { usePermissions } from '../../orders/permissions';
+import { useHidesTimes, usePermissions } from '../../orders/permissions';
 import { PlantLink } from '../../profile/PlantLink';
 import { OpenSessionButton } from '../../remote/OpenSessionButton';
 import { Pill } from '../../ui/Pill';
 import { CounterSummary, FirstArticleMark, Pay, ProvisionalNote } from '../Summary';
 import { Included } from '../Supplies';
-import { stageOf } from '../words';
+import { finishByText, stageOf } from '../words';
 
-function OperationLine({ job, index, operation }: { job: PlantJob; index: number; operation?: Operation }): ReactNode {
+/** When an operation ran or will run. A planned time that has passed is no forecast. */
+function timeText(job: PlantJob, assignment: Assignment, t: Translate, format: Format): string | false {
+  const startS = assignment.startedAtS || assignment.startS;
+  const endS = assignment.finishedAtS || assignment.endS;
+  if (assignment.state === OperationState.FINISHED || job.stage === JobStage.ENDED)
+    return endS > 0 && hoursText({ startS, endS }, format);
+
+  if (endS === 0n) return t('Waiting for a machine', '等待重新排产');
+  if (job.finishByS > nowS()) return finishByText(format.dateTime(job.finishByS), t);
+  if (endS > nowS()) return hoursText({ startS, endS }, format);
+  if (assignment.state === OperationState.PLANNED) return t('not started', '未开工');
+  return t(`started ${format.dateTime(startS)}`, `${format.dateTime(startS)} 开工`);
+}
+
+function OperationLine({ job, index, order }: { job: PlantJob; index: number; order?: Order }): ReactNode {
+  const operation = order?.route[index];
+  const hidesTimes = useHidesTimes(order);
   const [t, format, names, machineName] = [useT(), useFormat(), useCatalogue(), useMachineName()];
   const [{ isBuyer }, isEnded] = [usePermissions(), job.stage === JobStage.ENDED];
   const assignment = job.assignments.find((one) => one.operation === index);
   const name = `${index + 1}. ${operation ? names.className(classId(operation)) : ''}`;
   if (!assignment || (isEnded && !assignment.startedAtS)) return <div className="muted">{name}</div>;
   const { state, piecesGood, piecesScrapped } = assignment;
-  const [startS, endS] = [assignment.startedAtS || assignment.startS, assignment.finishedAtS || assignment.endS];
   const each = format.number((job.times.find((one) => one.operation === index)?.runMsPerPiece ?? 0) / 60_000, 2);
   const wait = operation?.waitS && format.duration(operation.waitS);
   return (
@@ -32,10 +48,10 @@ function OperationLine({ job, index, operation }: { job: PlantJob; index: number
         {joined(
           name,
           machineName(assignment.machineId),
-          endS > 0 ? hoursText({ startS, endS }, format) : !isEnded && t('Waiting for a machine', '等待重新排产'),
+          timeText(job, assignment, t, format),
           !job.slot &&
             (state === OperationState.PLANNED
-              ? each !== '0' && t(`${each} min per piece`, `单件 ${each} 分钟`)
+              ? !hidesTimes && each !== '0' && t(`${each} min per piece`, `单件 ${each} 分钟`)
               : t(`${piecesGood} of ${job.quantity} good`, `合格 ${piecesGood} / ${job.quantity} 件`)),
           piecesScrapped > 0 && t(`${piecesScrapped} scrapped`, `报废 ${piecesScrapped} 件`),
           countSourceText(assignment.countSource, t),
@@ -56,12 +72,12 @@ function OperationLine({ job, index, operation }: { job: PlantJob; index: number
 
 interface Props {
   job: PlantJob;
-  route: Operation[];
+  order: Order | undefined;
   /** The page's next steps show its pay and its counter. */
   isNext: boolean;
 }
 
-export function JobStep({ job, route, isNext }: Props): ReactNode {
+export function JobStep({ job, order, isNext }: Props): ReactNode {
   const [tone, stage] = stageOf(job, useT());
   return (
     <>
@@ -73,7 +89,7 @@ export function JobStep({ job, route, isNext }: Props): ReactNode {
         <FirstArticleMark job={job} />
       </div>
       {job.operations.map((index) => (
-        <OperationLine key={index} job={job} index={index} operation={route[index]} />
+        <OperationLine key={index} job={job} index={index} order={order} />
       ))}
       <ProvisionalNote job={job} />
       {!isNext && <Pay job={job} />}

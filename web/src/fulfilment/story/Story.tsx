@@ -14,7 +14,7 @@ import { Delays, Movements, Waits } from '../Record';
 import { disagreementOf, isContested, type Subject, targetOf } from '../steps';
 import { RejectionHead, Summary, TransferFacts, TransferHead } from '../Summary';
 import { choicesBeside, isDisagreement, nextSteps } from '../todos';
-import { stopName } from '../words';
+import { lotName, stopName } from '../words';
 import { JobStep } from './JobStep';
 import { sequenceOf } from './sequence';
 import './story.css';
@@ -106,7 +106,7 @@ function Step(props: Props): ReactNode {
     if (rejection) return <RejectionHead rejection={rejection} plant={job?.plantName} />;
     if (heldReport) return <Summary subject={subject} />;
     if (transfer) return <TransferStep transfer={transfer} />;
-    return <JobStep job={job!} route={fulfilment.order?.route ?? []} isNext={lines.length > 0} />;
+    return <JobStep job={job!} order={fulfilment.order} isNext={lines.length > 0} />;
   }
 
   return (
@@ -123,10 +123,9 @@ function Step(props: Props): ReactNode {
 function Lot({ fulfilment, lotId, isOnly }: { fulfilment: Fulfilment; lotId: string; isOnly: boolean }): ReactNode {
   const [t, pathOf] = [useT(), useLotPath()];
   const subject = { bookingId: lotId, lot: fulfilment.lots.find(({ bookingId }) => bookingId === lotId) };
-  const [name, waits] = [
-    t(`Lot ${lotId}`, `批次 ${lotId}`),
-    fulfilment.waits.filter(({ bookingId }) => bookingId === lotId),
-  ];
+  const name = lotName(lotId, t);
+  const waits = fulfilment.waits.filter(({ bookingId }) => bookingId === lotId);
+
   return (
     <div className="story-lot" role="group" aria-label={name}>
       {(subject.lot || !isOnly || waits.length > 0) && (

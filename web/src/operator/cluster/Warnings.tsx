@@ -1,4 +1,7 @@
 import type { ReactNode } from 'react';
+import { Link } from 'react-router';
+import { messageOf } from '../../api/message';
+import { orderIdOf } from '../../fulfilment/paths';
 import { type Finding, FindingLevel, FindingSubject } from '../../gen/millpool/v1/diagnostics_pb';
 import { type Translate, useT } from '../../i18n';
 import { useServerText } from '../../i18n/server';
@@ -25,6 +28,24 @@ function subjectName(subject: FindingSubject, t: Translate): string {
   return names[subject] ?? t('Other', '其他');
 }
 
+/** The server's remedy for an unplaced lot names a command. Here, the order's page gives the same explanation. */
+function Remedy({ finding: { remedy, typedRemedy } }: { finding: Finding }): ReactNode {
+  const t = useT();
+  const server = useServerText();
+  const lotId = typedRemedy?.id === 'doctor-lots-unplaced-remedy' && messageOf(typedRemedy)?.args?.first;
+  if (typeof lotId !== 'string') return server.text(remedy, typedRemedy);
+
+  return (
+    <>
+      <Link to={`/orders/${orderIdOf(lotId)}`}>{t('See the cause on the order’s page', '在订单页查看原因')}</Link>
+      {t(
+        '. Ask a plant to lend more time, or cover a stand-in from the to-do list.',
+        '；请工厂多共享一些机时，或在待办中同意由联盟承担换厂差价。',
+      )}
+    </>
+  );
+}
+
 function Warning({ finding }: { finding: Finding }): ReactNode {
   const [t, server, { nodeIds }] = [useT(), useServerText(), finding];
   const [subject, isError] = [subjectName(finding.subject, t), finding.level === FindingLevel.ERROR];
@@ -43,7 +64,7 @@ function Warning({ finding }: { finding: Finding }): ReactNode {
         <div>{server.text(finding.message, finding.typedMessage)}</div>
         <div>
           <b>{t('What to do: ', '处理方法：')}</b>
-          {server.text(finding.remedy, finding.typedRemedy)}
+          <Remedy finding={finding} />
         </div>
       </div>
     </li>

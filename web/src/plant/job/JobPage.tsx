@@ -6,6 +6,7 @@ import { useNavigate, useParams } from 'react-router';
 import { useCatalogue } from '../../api/catalogue';
 import { problemOf } from '../../api/problem';
 import { useFulfilment } from '../../fulfilment/api';
+import { EnquiryMessages } from '../../fulfilment/EnquiryMessages';
 import { MESSAGES_HASH } from '../../fulfilment/paths';
 import { Place } from '../../fulfilment/Place';
 import { Revisions } from '../../fulfilment/Revisions';
@@ -14,10 +15,12 @@ import { Duties, hasSupplies } from '../../fulfilment/Supplies';
 import { Timeline } from '../../fulfilment/Timeline';
 import { TodoList, WorkButtons } from '../../fulfilment/TodoList';
 import { nextSteps } from '../../fulfilment/todos';
+import { lotTitle } from '../../fulfilment/words';
 import { BookingStatus } from '../../gen/millpool/v1/booking_pb';
 import { type Fulfilment, JobStage } from '../../gen/millpool/v1/fulfilment_pb';
 import type { Job } from '../../gen/millpool/v1/shopfloor_pb';
 import { useT } from '../../i18n';
+import { useNow } from '../../lib/clock';
 import { useFormat } from '../../lib/format';
 import { partName } from '../../parts/name';
 import { joined } from '../../lib/text';
@@ -35,6 +38,11 @@ import { TodoReports } from '../work/TodoReports';
 import { Downloads, Pictures } from './Drawings';
 import { RecordTable, RouteTable } from './JobTables';
 import { SlotSheet } from './SlotSheet';
+
+/** When the lead time of the lot's next unfinished job ends. */
+function finishByOf(fulfilment: Fulfilment | undefined, lotId: string): bigint | undefined {
+  return fulfilment?.jobs.find(({ bookingId, stage }) => bookingId === lotId && stage < JobStage.FINISHED)?.finishByS;
+}
 
 function Sheet({ job, fulfilment }: { job: Job; fulfilment?: Fulfilment }): ReactNode {
   const [t, format, names, chosen, plants] = [useT(), useFormat(), useCatalogue(), usePlant(), usePlants().data];
@@ -54,6 +62,7 @@ function Sheet({ job, fulfilment }: { job: Job; fulfilment?: Fulfilment }): Reac
   ];
   const revision = fulfilment?.drawingRevisions.at(-1)?.number;
   const remake = fulfilment?.jobs.find(({ bookingId, isRemake }) => isRemake && bookingId === job.bookingId);
+  const finishByS = finishByOf(fulfilment, job.bookingId);
   const supplying =
     fulfilment?.jobs.filter((one) => one.bookingId === job.bookingId && one.plantId === plant.id && hasSupplies(one)) ??
     [];
@@ -67,7 +76,7 @@ function Sheet({ job, fulfilment }: { job: Job; fulfilment?: Fulfilment }): Reac
       <article className="job-sheet">
         <header>
           <div>
-            <h2>{order.reference || job.bookingId}</h2>
+            <h2>{lotTitle({ reference: order.reference, part: details?.part, bookingId: job.bookingId })}</h2>
             {plant.name} · {t('Job sheet', '工序卡')} {job.bookingId}
             {job.status === BookingStatus.CANCELLED && <b> · {t('Cancelled', '已取消')}</b>}
             {job.status === BookingStatus.COMPLETED && ` · ${t('Completed', '已完工')}`}
@@ -79,10 +88,12 @@ function Sheet({ job, fulfilment }: { job: Job; fulfilment?: Fulfilment }): Reac
         </header>
         <dl>
           {fact(t('Buyer', '需求方'), job.buyerName || job.buyerId)}
-          {fact(
-            remake ? t('Remake promised by', '补做承诺交期') : t('Promised by', '承诺交期'),
-            format.dateTime(remake?.promisedByS || job.promisedByS, plant.timeZone),
-          )}
+          {finishByS
+            ? fact(t('Finish by', '完工期限'), format.dateTime(finishByS, plant.timeZone))
+            : fact(
+                remake ? t('Remake promised by', '补做承诺交期') : t('Promised by', '承诺交期'),
+                format.dateTime(remake?.promisedByS || job.promisedByS, plant.timeZone),
+              )}
           {fact(t('Material', '材料'), names.materialName(order.material))}
           {fact(t('Blank', '毛坯'), blank)}
           {fact(t('Contact', '联系人'), details?.contactName)}
@@ -161,7 +172,10 @@ export default function JobPage(): ReactNode {
   const fulfilment = tracking.data?.isTracked ? tracking.data : undefined;
   const unread = fulfilment?.unread.reduce((sum, { count }) => sum + count, 0);
   const list = useDispatchList(job.data?.assignments[0]?.plantId || undefined).data?.list;
-  const lateS = lateOf(list, bookingId);
+  const item = list && [...list.items, ...list.overtaken].find((listed) => listed.bookingId === bookingId);
+  const now = useNow(30_000);
+  const lateS = item ? lateOf({ item, finishByS: finishByOf(fulfilment, bookingId) }, now) : 0n;
+  const order = job.data?.order ?? fulfilment?.order;
   // A job that has gone to another plant, or was cancelled, must not stay printable.
   const isGone =
     (job.isError && problemOf(job.error).reason === 'UNKNOWN_ID') ||
@@ -169,8 +183,12 @@ export default function JobPage(): ReactNode {
   return (
     <div className="job-page">
       <Page
-        title={t(`Job sheet ${bookingId}`, `工序卡 ${bookingId}`)}
-        hint={isGone ? fulfilment?.order?.reference : lateS > 0n && <LateMark lateS={lateS} />}
+        title={
+          order
+            ? lotTitle({ reference: order.reference, part: order.details?.part, bookingId })
+            : t('Job sheet', '工序卡')
+        }
+        hint={!isGone && lateS > 0n && <LateMark lateS={lateS} />}
         actions={
           <>
             {!!unread && (
@@ -209,6 +227,7 @@ export default function JobPage(): ReactNode {
         {/* Without the sheet above them, the messages would be on the screen for a moment, and count as read. */}
         {fulfilment && job.isFetched && (
           <div className="stack no-print">
+            <EnquiryMessages fulfilment={fulfilment} />
             <Story fulfilment={fulfilment} />
             <Timeline fulfilment={fulfilment} />
             <Revisions fulfilment={fulfilment} />

@@ -7,7 +7,7 @@ export function StatePill({ machine }: { machine: Machine }): ReactNode {
   const t = useT();
   if (machine.down) return <Pill tone="bad">{t('Down', '停机')}</Pill>;
   const states: Record<MachineState, [Tone, string]> = {
-    [MachineState.UNKNOWN]: ['neutral', t('No report', '暂无状态')],
+    [MachineState.UNKNOWN]: ['neutral', t('Not connected', '未联网')],
     [MachineState.OFF]: ['neutral', t('Off', '关机')],
     [MachineState.IDLE]: ['info', t('Idle', '空闲')],
     [MachineState.SETUP]: ['info', t('In setup', '调机中')],

@@ -22,6 +22,7 @@ import { POLL_MS, shopFloorService } from '../common/data';
 import { usePlant } from '../plants/chosen';
 import { Evenings } from './Evenings';
 import { firstTodos, LINES_AT_FIRST } from './folding';
+import { NewOrders } from './NewOrders';
 import { NextStep } from './NextStep';
 import { QueuePanel } from './QueuePanel';
 import { awaitsFinish, awaitsReport, entriesMatching, isIdle, type Queue, queuesOf, todosBeside } from './tasks';
@@ -139,7 +140,12 @@ function Lists({
 
   const lines = linesMatching({ ...list, todos: todosBeside(queues, list.todos) }, search);
   const due = linesOfTurn(lines, false);
-  const yourTurn = <YourTurn lines={due} isSearch={isSearch} />;
+  const yourTurn = (
+    <>
+      <YourTurn lines={due} isSearch={isSearch} />
+      {!isSearch && <NewOrders todos={list.todos} />}
+    </>
+  );
   const hasNothing = !isSearch && countOf(due) === 0 && allowed.every(({ entries }) => entries.length === 0);
 
   // Beside one machine, only a notice to stop or of a new drawing matters more than its report.

@@ -16,6 +16,7 @@ import {
   entriesMatching,
   isReportable,
   isTask,
+  lateOf,
   nextTask,
   pauseOf,
   type Queue,
@@ -25,9 +26,9 @@ import {
 } from './tasks';
 
 /** Names the folded work that needs attention before its turn. */
-function moreText(folded: Queue['entries'], t: Translate): string {
+function moreText(folded: Queue['entries'], now: number, t: Translate): string {
   const tasks = folded.filter(isTask).filter(isReportable);
-  const late = tasks.filter(({ item }) => item.lateS > 0n).length;
+  const late = tasks.filter((task) => lateOf(task, now) > 0n).length;
   const supplied = tasks.filter(startsFromOwnBlanks).length;
 
   return joined(
@@ -98,7 +99,7 @@ export function QueuePanel({ queue, now, search }: { queue: Queue; now: number; 
       )}
       {folded.length > 0 && (
         <Button type="link" block className="work-more" onClick={() => setUnfolded(true)}>
-          {moreText(folded, t)}
+          {moreText(folded, now, t)}
         </Button>
       )}
     </section>

@@ -5,15 +5,15 @@ import { Link } from 'react-router';
 import { useCatalogue } from '../../api/catalogue';
 import { MoreActions } from '../../fulfilment/Actions';
 import { Place } from '../../fulfilment/Place';
-import { FirstArticleMark, Pay, RemakeMark } from '../../fulfilment/Summary';
+import { Pay } from '../../fulfilment/Summary';
 import { SuppliesNote } from '../../fulfilment/Supplies';
 import { choicesOn, headingOf, subjectOf } from '../../fulfilment/todos';
-import { lotTitle, stageOf } from '../../fulfilment/words';
+import { finishByText, firstArticleText, lotTitle } from '../../fulfilment/words';
 import type { PlannedChangeover } from '../../gen/millpool/v1/capacity_pb';
 import type { Todo } from '../../gen/millpool/v1/fulfilment_pb';
 import { type Translate, useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
-import { LateMark } from '../../orders/late';
+import { joined } from '../../lib/text';
 import { assumedMadeText } from '../../own/pieces';
 import { stepTitle } from '../../own/status';
 import { useOpenDialog } from '../../ui/DialogHost';
@@ -22,8 +22,9 @@ import { Pill } from '../../ui/Pill';
 import { period } from '../common/period';
 import { useZone } from '../plants/chosen';
 import { SlotReports } from './SlotReports';
+import { stateOf } from './state';
 import type { TaskAction } from './TaskDialogs';
-import { hasNewDrawing, isBegun, isProvisional, piecesSoFar, startsFromOwnBlanks, type Task, titleOf } from './tasks';
+import { isBegun, isProvisional, lateOf, piecesSoFar, startsFromOwnBlanks, type Task, titleOf } from './tasks';
 
 const OrderSheet = lazy(() => import('../../own/orders/OrderSheet'));
 
@@ -39,34 +40,17 @@ interface Props {
   onAction(action: TaskAction): void;
 }
 
-function Marks({ task, isMachineDown, now }: Pick<Props, 'task' | 'isMachineDown' | 'now'>): ReactNode {
+/** What sets this work apart from an ordinary job. */
+function Demands({ task: { item, todo } }: { task: Task }): ReactNode {
   const t = useT();
-  const { item } = task;
-  if (task.offered) return <Pill tone="warning">{stageOf(task.offered, t)[1]}</Pill>;
-  if (isProvisional(task)) return <Pill>{t('Provisional', '暂定')}</Pill>;
-  const isRunning = item.running && !item.overtaken;
-  if (item.own && isRunning && isMachineDown)
-    return <Pill tone="bad">{t('Stopped by a breakdown', '因停机中断')}</Pill>;
-  if (item.own?.isAssumed) return isRunning && <Pill tone="good">{t('Running, by the plan', '按计划加工中')}</Pill>;
-  return (
-    <>
-      {isRunning && <Pill tone="good">{t('Running', '加工中')}</Pill>}
-      {isRunning && item.endS < now && <Pill tone="warning">{t('Past its planned end', '已超计划完工时间')}</Pill>}
-      {item.overtaken && <Pill tone="bad">{t('Not reported as finished', '未报完工')}</Pill>}
-      {item.canStartNow && <Pill tone="good">{t('Can start now', '现在可开工')}</Pill>}
-      {!isBegun(task) && item.frozen && item.lateS === 0n && <Pill tone="info">{t('Frozen', '已锁定')}</Pill>}
-      {!isBegun(task) && item.startS < now && <Pill tone="warning">{t('Due to start', '应开工')}</Pill>}
-      {hasNewDrawing(task) && <Pill tone="bad">{t('New drawing', '图纸已升版')}</Pill>}
-      {(item.waitsForPart || (!isBegun(task) && !item.canStartNow && task.todo?.isWaiting && !hasNewDrawing(task))) && (
-        <Pill tone="warning">
-          {startsFromOwnBlanks(task) ? t('Prepare the blanks', '本厂备料') : t('Waits for parts', '待来料')}
-        </Pill>
-      )}
-      {task.todo?.job && <FirstArticleMark job={task.todo.job} />}
-      {task.todo?.job && <RemakeMark of={task.todo.job} />}
-      {item.lostS > 0n && <Pill tone="warning">{t('Redo', '返工')}</Pill>}
-    </>
+  const job = todo?.job;
+  const text = joined(
+    job && firstArticleText(job, t),
+    job?.isRemake && t('Remake', '补做'),
+    item.lostS > 0n && t('Redo', '返工'),
   );
+
+  return text && <b>{text}</b>;
 }
 
 function OwnTitle({ reference }: { reference: string }): ReactNode {
@@ -90,11 +74,25 @@ function Pause({ task }: { task: Task }): ReactNode {
   return <b>{t(`Pause at ${at} for ${other}, then continue.`, `${at} 暂停，先做联盟任务 ${other}，之后继续。`)}</b>;
 }
 
-function MissedPromise({ task: { job, todo } }: { task: Task }): ReactNode {
+/** The date that binds the plant: the end of its lead time, or a promise that is missed or is a remake's own. */
+function Deadline({ task, now }: { task: Task; now: number }): ReactNode {
   const t = useT();
-  const atS = todo?.job?.promisedByS || job?.promisedByS || 0n;
-  const time = useFormat().dateTime(atS);
-  return atS > 0n && <div className="work-late">{t(`Promised by ${time}`, `承诺交期 ${time}`)}</div>;
+  const format = useFormat();
+  const zone = useZone();
+  const { job, todo, finishByS } = task;
+  if (finishByS)
+    return (
+      <div className={finishByS < now ? 'work-late' : 'work-finish-by'}>
+        {finishByText(format.dateTime(finishByS, zone), t)}
+      </div>
+    );
+
+  const isLate = lateOf(task, now) > 0n;
+  const promisedByS = todo?.job?.promisedByS || job?.promisedByS;
+  if (!promisedByS || !(isLate || todo?.job?.isRemake)) return null;
+
+  const time = format.dateTime(promisedByS, zone);
+  return <div className={isLate ? 'work-late' : undefined}>{t(`Promised by ${time}`, `承诺交期 ${time}`)}</div>;
 }
 
 /** A job's pay, supplies and destination. */
@@ -178,6 +176,7 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, isMachineDown,
   if (item.isSlot) return <SlotRow task={task} />;
   const [step, steps] = [item.operation + 1, job?.order?.route.length ?? '?'];
   const [setup, run, wait] = [item.setupS, item.runS, item.waitS].map((seconds) => format.duration(seconds));
+  const [tone, state] = stateOf(task, isMachineDown, now, t) ?? [];
   const outside = names.outsideStepName(item.outsideStep);
   const button = (action: TaskAction, label: string, isMain = false): ReactNode => (
     <Button type={isMain ? 'primary' : 'default'} danger={action === 'scrap'} onClick={() => onAction(action)}>
@@ -187,11 +186,11 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, isMachineDown,
   const facts = item.own
     ? [item.own.part, item.material, stepTitle(t, item.operation, item.own.stepLabel)]
     : [
-        titleOf(task) !== item.bookingId && item.bookingId,
         job?.buyerName || job?.buyerId,
         names.materialName(item.material),
         steps !== 1 && t(`operation ${step} of ${steps}`, `工序 ${step}/${steps}`),
         item.setupFamily && t(`family ${item.setupFamily}`, `换型族 ${item.setupFamily}`),
+        titleOf(task) !== item.bookingId && item.bookingId,
       ];
   return (
     <li
@@ -207,11 +206,11 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, isMachineDown,
               <FileTextOutlined aria-hidden /> {titleOf(task)}
             </Link>
           )}
-          <Marks task={task} isMachineDown={isMachineDown} now={now} />
-          <LateMark lateS={item.lateS} />
+          {state && <Pill tone={tone}>{state}</Pill>}
         </div>
         <div className="muted">{facts.filter(Boolean).join(' · ')}</div>
-        {item.lateS > 0n && <MissedPromise task={task} />}
+        <Demands task={task} />
+        <Deadline task={task} now={now} />
         {pausesFor && <Pause task={pausesFor} />}
         {(item.waitS > 0 || outside) && (
           <div className="muted">

@@ -32,7 +32,7 @@ export function TodoReports({ todo }: { todo: Todo }): ReactNode {
   return todo.kind === TodoKind.START ? (
     <>
       {button('start', t('Start', '开工'), true)}
-      {todo.dueS < nowS() && button('finish', t('Already done', '补报完工'))}
+      {taskOf(todo).item.startS < nowS() && button('finish', t('Already done', '补报完工'))}
     </>
   ) : (
     <>

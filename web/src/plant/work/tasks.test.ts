@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { DispatchNotice } from '../../gen/millpool/v1/agent_pb';
 import { MachineSchema } from '../../gen/millpool/v1/capacity_pb';
 import { GetDispatchListResponseSchema } from '../../gen/millpool/v1/shopfloor_pb';
-import { isProvisional, isTask, lateOf, pauseOf, queuesOf, taskToStart, titleOf } from './tasks';
+import { isProvisional, isTask, pauseOf, queuesOf, taskToStart, titleOf } from './tasks';
 
 test('a queue has overtaken work first, and changeovers at their time', () => {
   const item = (bookingId: string, startS: bigint) => ({ machineId: 'busy', bookingId, startS });
@@ -40,7 +40,7 @@ test('an own step that pauses for pool work overtakes nothing, and is not overta
 
 test('a ready own step starts before provisional work that is planned earlier', () => {
   const items = [
-    { machineId: 'mill', bookingId: 'b1', startS: 100n, lateS: 60n, notices: [DispatchNotice.PROVISIONAL] },
+    { machineId: 'mill', bookingId: 'b1', startS: 100n, notices: [DispatchNotice.PROVISIONAL] },
     { machineId: 'mill', bookingId: 'w1', startS: 200n, canStartNow: true, own: { reference: 'MO-1' } },
   ];
   const jobs = [{ bookingId: 'b1', order: { details: { part: 'Flange' } } }];
@@ -49,5 +49,4 @@ test('a ready own step starts before provisional work that is planned earlier', 
 
   expect(queue.entries.filter(isTask).filter(isProvisional).map(titleOf)).toEqual(['Flange']);
   expect(titleOf(taskToStart(queue)!)).toBe('MO-1');
-  expect(['b1', 'b2'].map((id) => lateOf(response.list, id))).toEqual([60n, 0n]);
 });

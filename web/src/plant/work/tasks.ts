@@ -1,17 +1,12 @@
 import { create } from '@bufbuild/protobuf';
 import { isWork } from '../../fulfilment/todos';
-import {
-  type DispatchItem,
-  DispatchItemSchema,
-  type DispatchList,
-  DispatchNotice,
-} from '../../gen/millpool/v1/agent_pb';
+import { lotTitle } from '../../fulfilment/words';
+import { type DispatchItem, DispatchItemSchema, DispatchNotice } from '../../gen/millpool/v1/agent_pb';
 import type { Assignment } from '../../gen/millpool/v1/booking_pb';
 import type { Machine, PlannedChangeover } from '../../gen/millpool/v1/capacity_pb';
 import { Action, type Fulfilment, JobStage, type PlantJob, type Todo } from '../../gen/millpool/v1/fulfilment_pb';
 import { type GetDispatchListResponse, type Job, JobSchema } from '../../gen/millpool/v1/shopfloor_pb';
 import { matches } from '../../lib/search';
-import { joined } from '../../lib/text';
 
 /** An item of the dispatch list, with its order. */
 export interface Task {
@@ -21,6 +16,8 @@ export interface Task {
   todo?: Todo;
   /** Its job, while the plant has not accepted it. */
   offered?: PlantJob;
+  /** When the lead time that the plant has stated ends. */
+  finishByS?: bigint;
 }
 
 /** One machine's work in the order in which it needs attention: overtaken, running, and then by start. */
@@ -55,10 +52,14 @@ export function jobOf({ item }: Task, { jobs }: Fulfilment): PlantJob | undefine
   );
 }
 
-/** By how much a lot on a dispatch list misses its promise, in seconds. */
-export function lateOf(list: DispatchList | undefined, lotId: string): bigint {
-  const items = list ? [...list.items, ...list.overtaken] : [];
-  return items.find(({ bookingId }) => bookingId === lotId)?.lateS ?? 0n;
+/** The lead time that its plant has stated has not ended. */
+export function isInLeadTime({ finishByS = 0n }: Pick<Task, 'finishByS'>, now: number): boolean {
+  return finishByS > now;
+}
+
+/** By how much a task misses its promise, in seconds. Within its lead time, a plant is not late. */
+export function lateOf(task: Pick<Task, 'item' | 'finishByS'>, now: number): bigint {
+  return isInLeadTime(task, now) ? 0n : task.item.lateS;
 }
 
 /** A task's item in its queue. A task that is made from a to-do line knows less. */
@@ -86,11 +87,10 @@ export function pauseOf({ item: own }: Task, { entries }: Queue): Task | undefin
   );
 }
 
-/** A purchase's jobs share their reference, so the part is named too. */
 export function titleOf({ item, job }: Task): string {
-  const { reference = '', details } = job?.order ?? {};
-  const part = details?.part ?? '';
-  return item.own?.reference || joined(reference, !reference.includes(part) && part) || item.bookingId;
+  const { reference, details } = job?.order ?? {};
+
+  return item.own?.reference || lotTitle({ reference, part: details?.part, bookingId: item.bookingId });
 }
 
 type OperationId = Pick<DispatchItem, 'bookingId' | 'operation'>;
@@ -108,6 +108,7 @@ export function taskOf(todo: Todo): Task {
     item: create(DispatchItemSchema, { bookingId, operation, machineId, pieces, startS, endS }),
     job: create(JobSchema, { order: { reference, details: { part } }, assignments }),
     todo,
+    finishByS: todo.job?.finishByS,
   };
 }
 
@@ -144,13 +145,20 @@ export function queuesOf(machines: Machine[], { list, jobs }: GetDispatchListRes
     ...item,
     overtaken: isPoolRun(item) && lastBegun.get(item.machineId) !== item,
   }));
-  const offers = todos.flatMap(({ job }) => (job?.stage === JobStage.OFFERED ? [job] : []));
-  const tasks = [...(list?.overtaken ?? []), ...items].map((item) => ({
-    item,
-    job: jobsById.get(item.bookingId),
-    todo: todos.find((todo) => isWork(todo) && isSameOperation(todo, item)),
-    offered: offers.find((job) => job.bookingId === item.bookingId && job.operations.includes(item.operation)),
-  }));
+  const plantJobs = todos.flatMap(({ job }) => (job && job.stage !== JobStage.ENDED ? [job] : []));
+  const tasks = [...(list?.overtaken ?? []), ...items].map((item) => {
+    const plantJob = plantJobs.find(
+      (job) => job.bookingId === item.bookingId && job.operations.includes(item.operation),
+    );
+
+    return {
+      item,
+      job: jobsById.get(item.bookingId),
+      todo: todos.find((todo) => isWork(todo) && isSameOperation(todo, item)),
+      offered: plantJob?.stage === JobStage.OFFERED ? plantJob : undefined,
+      finishByS: plantJob?.finishByS,
+    };
+  });
   const rank = (entry: Task | PlannedChangeover): number => {
     if (!isTask(entry)) return Number(entry.window?.startS);
     if (entry.item.overtaken) return 0;
