@@ -48,7 +48,11 @@ test.beforeAll(async () => {
   cluster = await Cluster.start();
   await seedAlliance(cluster);
   buyer = await tokenOf(cluster, 'buyer@yubei.example');
-  shaft = await book(cluster, buyer, { reference: 'PO-SHAFT', route: [step('lathe'), step('mill')] });
+  shaft = await book(cluster, buyer, {
+    reference: 'PO-SHAFT',
+    details: { part: '传动轴' },
+    route: [step('lathe'), step('mill')],
+  });
   atRisk = await book(cluster, buyer, { reference: 'PO-SPINDLE', route: [step('grinder')] });
   for (let k = 1; k <= 6; k++) {
     await book(cluster, buyer, {
@@ -107,9 +111,9 @@ test('a bar shows its details, and leads to its booking', async ({ page }) => {
   // The only bar fills the row below the plant's heading.
   const position = { x: 700, y: AXIS_HEIGHT + 1.5 * ROW_HEIGHT };
   await chartOf(page).hover({ position });
-  await expect(page.getByRole('tooltip')).toContainText(`${shaft.id} · Operation 1嘉陵精密 · LATHE 3`);
+  await expect(page.getByRole('tooltip')).toContainText('传动轴 · PO-SHAFT · Operation 1嘉陵精密 · LATHE 3');
   await chartOf(page).click({ position });
-  await expect(page.getByText(`${shaft.id} · PO-SHAFT · 渝北机器人`)).toBeVisible();
+  await expect(page.getByText('传动轴 · PO-SHAFT · 渝北机器人')).toBeVisible();
   await page.getByRole('link', { name: 'Open booking' }).click();
   await expect(page.getByRole('heading', { name: 'PO-SHAFT' })).toBeVisible();
 });
@@ -137,7 +141,7 @@ test('the chart works by keyboard, and has a table', async ({ page }) => {
   await page.getByRole('combobox', { name: 'Booking' }).fill(shaft.id);
   await page.keyboard.press('Enter');
   await expect(page.getByRole('row')).toHaveCount(3);
-  await expect(rowOf(page, 'LATHE 3')).toContainText(`${shaft.id}Operation 1`);
+  await expect(rowOf(page, 'LATHE 3')).toContainText('传动轴 · PO-SHAFTOperation 1');
 });
 
 test('a new booking appears without moving the view', async ({ page }) => {

@@ -1,29 +1,17 @@
 import { MinusOutlined, PlusOutlined } from '@ant-design/icons';
 import { Button, Space } from 'antd';
-import {
-  type CSSProperties,
-  type ReactNode,
-  useContext,
-  useEffect,
-  useEffectEvent,
-  useId,
-  useMemo,
-  useRef,
-  useState,
-} from 'react';
+import { type ReactNode, useContext, useEffect, useEffectEvent, useId, useMemo, useRef, useState } from 'react';
 import { useT } from '../i18n';
 import { useNow } from '../lib/clock';
 import { DefaultZone, useFormat } from '../lib/format';
 import { joined } from '../lib/text';
 import { GanttCanvas, type Point } from './GanttCanvas';
+import { Legend, type LegendItem } from './Legend';
 import type { Bar, Model, Row, Span } from './model';
-import { INK } from './palette';
 import { AXIS_HEIGHT, ROW_HEIGHT } from './viewport';
 import './gantt.css';
 
 const TIP_WIDTH = 280;
-
-export type LegendItem = [name: string, color: string, shape?: CSSProperties];
 
 interface Props {
   model: Model;
@@ -35,8 +23,8 @@ interface Props {
   bounds?: Span;
   toolbar: ReactNode;
   legend: LegendItem[];
-  /** Precedes the help on panning and zooming. */
-  help?: string;
+  /** Explains the marks that the legend leaves out. */
+  help: string;
   tip(bar: Bar, row: Row): ReactNode;
   selection(bar: Bar, row: Row, clear: () => void): ReactNode;
   /** Gets a copy of a bar at the place that it was moved to, or the selected bar after Enter. */
@@ -49,33 +37,6 @@ function Tip({ x, y, width, children }: Point & { width: number; children: React
   return (
     <div role="tooltip" className="gantt-tip" style={{ left, maxWidth: TIP_WIDTH, ...place }}>
       {children}
-    </div>
-  );
-}
-
-function Foot({ legend, help, helpId }: Pick<Props, 'legend' | 'help'> & { helpId: string }): ReactNode {
-  const t = useT();
-  const now: LegendItem = [t('Now', '当前时间'), INK.now, { width: 2, boxShadow: 'none' }];
-  return (
-    <div className="gantt-foot">
-      <ul className="gantt-legend" aria-label={t('Legend', '图例')}>
-        {[...legend, now].map(([name, background, shape]) => (
-          <li key={name}>
-            <i style={{ background, ...shape }} />
-            {name}
-          </li>
-        ))}
-      </ul>
-      <details className="small-print">
-        <summary>{t('Mouse and keys', '操作说明')}</summary>
-        <div id={helpId}>
-          {help && <div>{help}</div>}
-          {t(
-            'Drag, scroll or use the arrow keys to pan. Pinch, Ctrl+scroll or + and − zoom. F fits all, Home returns to now. N and P select the next and previous operation; Esc clears the selection.',
-            '拖动、滚轮或方向键平移；双指捏合、Ctrl+滚轮或 +、− 键缩放；F 键全览，Home 键回到现在；N、P 键选择下一道、上一道工序，Esc 键取消选择。',
-          )}
-        </div>
-      </details>
     </div>
   );
 }
@@ -120,7 +81,7 @@ export function GanttChart({ model, booking, bounds, ...props }: Props): ReactNo
   const hoveredRow = hover && model.rows[hover.bar.row];
   return (
     <>
-      <div className="gantt-toolbar">
+      <div className="gantt-toolbar gantt-controls">
         {props.toolbar}
         <Space.Compact>
           <Button aria-label={t('Zoom out', '缩小')} icon={<MinusOutlined />} onClick={() => chart.current?.zoom(-1)} />
@@ -157,7 +118,7 @@ export function GanttChart({ model, booking, bounds, ...props }: Props): ReactNo
       <div aria-live="polite" className="gantt-selected">
         {selected && props.selection(selected, model.rows[selected.row]!, () => setSelectedKey(undefined))}
       </div>
-      <Foot legend={props.legend} help={props.help} helpId={helpId} />
+      <Legend items={props.legend} help={props.help} helpId={helpId} />
     </>
   );
 }

@@ -4,7 +4,7 @@ import type { Translate } from '../i18n';
 import { type Tick, ticksOf } from './axis';
 import type { Bar, BarState, Model, Row, Span } from './model';
 import { drawOverview } from './overview';
-import { INK, STATES } from './palette';
+import { INK, type Look, STATES } from './palette';
 import { AXIS_HEIGHT, type Viewport } from './viewport';
 
 export interface Scene {
@@ -27,6 +27,9 @@ const FAMILY = "system-ui, 'Segoe UI', 'PingFang SC', 'Microsoft YaHei', 'Noto S
 /** Lower rows have no text and no rounded corners. */
 const DETAILED_ROW = 16;
 const HATCH_PX = 9;
+const LABEL_INSET = 3;
+const LABEL_WIDTH_MIN = 16;
+const MARK_WIDTH = 8;
 
 function overlaps(view: Viewport, span: Span): boolean {
   return span.end > view.start && span.start < view.end;
@@ -69,7 +72,7 @@ function drawBackground(pen: Pen, view: Viewport, rows: [number, Row][], ticks: 
   for (const [index, row] of rows) {
     for (const window of row.lent?.filter((span) => overlaps(view, span)) ?? []) {
       const [x, y, width, height] = boxOf(view, window, index, 0);
-      pen.fillRect(x, y + height * 0.88, width, height * 0.12);
+      pen.fillRect(x, y + height * 0.92, width, height * 0.08);
     }
   }
   for (const { time } of ticks) fill(pen, INK.grid, Math.round(view.x(time)), 0, 1, view.y(view.rows));
@@ -79,36 +82,24 @@ function drawBackground(pen: Pen, view: Viewport, rows: [number, Row][], ticks: 
   }
 }
 
-function drawLabel(pen: Pen, bar: Bar, [x, y, width, height]: Box, left: number, t: Translate): void {
-  const room = x + width - left - 8;
-  if (room < 16) return;
-  const [mark, id] = [bar.state === 'atRisk' ? '! ' : '', bar.bookingId];
-  const texts = bar.labels ?? [
-    `${id} · ${t(`op ${bar.operation}`, `工序 ${bar.operation}`)}`,
-    id,
-    id.replace(/^b0*/, '#'),
-  ];
-  const text = texts.find((candidate) => pen.measureText(mark + candidate).width <= room);
-  if (!text) return;
+/** The longest caption that fits, or else only the mark. */
+function drawLabel(pen: Pen, view: Viewport, bar: Bar, [x, y, width, height]: Box): void {
+  const left = Math.max(x, view.labelWidth) + LABEL_INSET;
+  const room = Math.min(x + width, view.width) - left - 1;
+  if (room < MARK_WIDTH) return;
 
-  const middle = y + height / 2 + 0.5;
-  if (bar.pauses?.length) {
-    // An outline keeps the text legible over a pause.
-    pen.strokeStyle = STATES[bar.state].fill;
-    pen.lineWidth = 4;
-    pen.lineJoin = 'round';
-    pen.strokeText(mark + text, left + 5, middle);
-  }
-  pen.fillText(mark + text, left + 5, middle);
+  const { mark } = STATES[bar.state];
+  const fits = (text: string): boolean => pen.measureText(mark ? `${mark} ${text}` : text).width <= room;
+  const label = room >= LABEL_WIDTH_MIN ? bar.labels.find(fits) : undefined;
+  const text = mark && label ? `${mark} ${label}` : (label ?? mark);
+  if (text) pen.fillText(text, left, Math.round(y + height / 2) + 1);
 }
 
-function drawPauses(pen: Pen, view: Viewport, bar: Bar): void {
-  if (!bar.pauses) return;
-
-  const [, y, , height] = boxOf(view, bar, bar.row);
-  for (const pause of bar.pauses.filter((span) => overlaps(view, span))) {
+function drawPauses(pen: Pen, view: Viewport, bar: Bar, [left, y, length, height]: Box, look: Look): void {
+  for (const pause of bar.pauses ?? []) {
+    if (!overlaps(view, pause)) continue;
     const [x, , width] = boxOf(view, pause, bar.row, 0);
-    fill(pen, INK.pause, x, y, width, height);
+    fill(pen, look.pale, x, y, Math.min(width, left + length - x), height);
   }
 }
 
@@ -130,7 +121,7 @@ function drawOutage(pen: Pen, [x, y, width, height]: Box): void {
     pen.moveTo(left, y + height);
     pen.lineTo(left + height, y);
   }
-  pen.strokeStyle = INK.outage;
+  pen.strokeStyle = INK.alarm;
   pen.lineWidth = 1.5;
   pen.globalAlpha = 0.45;
   pen.stroke();
@@ -146,12 +137,8 @@ function drawPin(pen: Pen, [x, y]: Box): void {
   pen.stroke();
 }
 
-function drawBars(pen: Pen, view: Viewport, bars: Bar[], t: Translate): void {
-  if (view.rowHeight < DETAILED_ROW) {
-    drawOverview(pen, view, bars);
-    for (const bar of bars) drawPauses(pen, view, bar);
-    return;
-  }
+function drawBars(pen: Pen, view: Viewport, bars: Bar[]): void {
+  if (view.rowHeight < DETAILED_ROW) return drawOverview(pen, view, bars);
 
   const changeoverOf = (bar: Bar): Span => ({ start: bar.start, end: Math.min(bar.end, bar.start + bar.changeoverS) });
   pen.font = `11px ${FAMILY}`;
@@ -170,13 +157,11 @@ function drawBars(pen: Pen, view: Viewport, bars: Bar[], t: Translate): void {
       if (bar.changeoverS * view.pixelsPerSecond >= 1) pen.fillRect(...boxOf(view, changeoverOf(bar), bar.row));
     }
     for (const [bar, box] of boxes) {
-      drawPauses(pen, view, bar);
-      if (bar.isAssumed) drawDashedOutline(pen, box);
+      drawPauses(pen, view, bar, box, STATES[state]);
+      if (bar.isTentative) drawDashedOutline(pen, box);
     }
-    pen.fillStyle = STATES[state].text;
-    for (const [bar, box] of boxes) {
-      drawLabel(pen, bar, box, Math.max(view.labelWidth, view.x(changeoverOf(bar).end)), t);
-    }
+    pen.fillStyle = INK.text;
+    for (const [bar, box] of boxes) drawLabel(pen, view, bar, box);
   }
   for (const bar of bars) if (bar.isPinned) drawPin(pen, boxOf(view, bar, bar.row));
 }
@@ -193,7 +178,7 @@ function drawMoved(pen: Pen, view: Viewport, rows: [number, Row][], moved: Bar):
 }
 
 /** Fades other work, and joins the booking's operations. */
-function drawHighlight(pen: Pen, view: Viewport, { highlighted, selected, t }: Scene): void {
+function drawHighlight(pen: Pen, view: Viewport, { highlighted, selected }: Scene): void {
   fill(pen, 'rgba(255, 255, 255, 0.6)', 0, 0, view.width, view.height);
   pen.strokeStyle = INK.text;
   pen.lineWidth = 1;
@@ -206,7 +191,7 @@ function drawHighlight(pen: Pen, view: Viewport, { highlighted, selected, t }: S
   });
   pen.stroke();
   const visible = highlighted.filter((bar) => overlaps(view, bar));
-  drawBars(pen, view, visible, t);
+  drawBars(pen, view, visible);
   pen.strokeStyle = INK.text;
   for (const bar of visible) {
     pen.lineWidth = bar === selected ? 2.5 : 1;
@@ -235,11 +220,11 @@ function drawNames(pen: Pen, view: Viewport, rows: [number, Row][], { model }: S
       freeFrom = top + DETAILED_ROW;
     } else if (rowHeight >= DETAILED_ROW) {
       pen.font = `12px ${FAMILY}`;
-      pen.fillStyle = row.outage ? INK.outage : INK.text;
+      pen.fillStyle = row.outage ? INK.alarm : INK.text;
       pen.fillText(shortened(pen, row.name, labelWidth - detailWidth - 24), 16, top + rowHeight / 2);
       if (!detailWidth) continue;
       pen.font = `11px ${FAMILY}`;
-      pen.fillStyle = row.outage ? INK.outage : INK.muted;
+      pen.fillStyle = row.outage ? INK.alarm : INK.muted;
       const detail = shortened(pen, row.detail, detailWidth - 4);
       pen.fillText(detail, labelWidth - 8 - pen.measureText(detail).width, top + rowHeight / 2);
     }
@@ -273,9 +258,9 @@ function drawAxis(pen: Pen, view: Viewport, major: Tick[], minor: Tick[]): void 
 function drawNow(pen: Pen, view: Viewport, now: number): void {
   const x = Math.round(view.x(now));
   if (x < view.labelWidth) return;
-  fill(pen, INK.now, x - 1, AXIS_HEIGHT, 2, view.height);
+  fill(pen, INK.text, x, AXIS_HEIGHT, 1, view.height);
   pen.beginPath();
-  pen.arc(x, AXIS_HEIGHT, 4, 0, 2 * Math.PI);
+  pen.arc(x + 0.5, AXIS_HEIGHT, 4, 0, 2 * Math.PI);
   pen.fill();
 }
 
@@ -293,7 +278,7 @@ function drawRiskArrows(pen: Pen, view: Viewport, rows: [number, Row][]): void {
   pen.strokeStyle = INK.open;
   pen.lineWidth = 3;
   pen.stroke();
-  pen.fillStyle = STATES.atRisk.fill;
+  pen.fillStyle = INK.alarm;
   pen.fill();
 }
 
@@ -317,15 +302,15 @@ export function draw(pen: Pen, view: Viewport, scene: Scene, moved?: Bar): numbe
   pen.textBaseline = 'middle';
   fill(pen, INK.open, 0, 0, view.width, view.height);
   drawBackground(pen, view, rows, [...major, ...minor]);
+  for (const [index, { outage }] of rows) {
+    if (outage && overlaps(view, outage)) drawOutage(pen, boxOf(view, outage, index, 0));
+  }
   pen.fillStyle = INK.changeover;
   for (const [index, row] of rows) {
     for (const span of row.changeovers) if (overlaps(view, span)) pen.fillRect(...boxOf(view, span, index));
   }
-  drawBars(pen, view, bars, scene.t);
+  drawBars(pen, view, bars);
   for (const bar of bars) if (bar.isFaded) fill(pen, 'rgba(255, 255, 255, 0.85)', ...boxOf(view, bar, bar.row));
-  for (const [index, { outage }] of rows) {
-    if (outage && overlaps(view, outage)) drawOutage(pen, boxOf(view, outage, index, 0));
-  }
   drawRiskArrows(pen, view, rows);
   if (scene.highlighted.length > 0) drawHighlight(pen, view, scene);
   if (moved) drawMoved(pen, view, rows, moved);

@@ -20,11 +20,11 @@ export interface Bar extends Span {
   changeoverS: number;
   state: BarState;
   row: number;
-  /** Its possible captions, longest first; by default, forms of `bookingId`. */
-  labels?: string[];
+  /** Its possible captions, longest first. */
+  labels: string[];
   isPinned?: boolean;
-  /** Nobody has confirmed its state, so it has a dashed outline. */
-  isAssumed?: boolean;
+  /** It is only assumed or held, so it has a dashed outline. */
+  isTentative?: boolean;
   /** The parts that are drawn pale, because no work is done in them. */
   pauses?: Span[];
   /** A search does not match it. */

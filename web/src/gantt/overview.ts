@@ -1,8 +1,10 @@
 /** Bars in rows too low for text. Thousands are in view then, and setting their pixels is much quicker than a canvas call each. */
 
-import type { Bar } from './model';
+import type { Bar, Span } from './model';
 import { INK, STATES } from './palette';
 import type { Viewport } from './viewport';
+
+const NO_PAUSES: Span[] = [];
 
 /** A `#rrggbb` colour as a pixel of an ImageData. */
 export function pixelOf(color: string): number {
@@ -15,8 +17,9 @@ export function setPixels(pixels: Uint32Array, view: Viewport, bars: Bar[]): voi
   const { width, height, labelWidth, start, pixelsPerSecond } = view;
   const x = (time: number): number => Math.round(labelWidth + (time - start) * pixelsPerSecond);
   const changeover = pixelOf(INK.changeover);
-  for (const [state, { fill }] of Object.entries(STATES)) {
+  for (const [state, { fill, pale }] of Object.entries(STATES)) {
     const color = pixelOf(fill);
+    const paused = pixelOf(pale);
     for (const bar of bars) {
       if (bar.state !== state) continue;
       const left = Math.max(labelWidth, x(bar.start));
@@ -27,6 +30,16 @@ export function setPixels(pixels: Uint32Array, view: Viewport, bars: Bar[]): voi
       const bottom = Math.min(height, Math.max(top + 1, Math.round(view.y(bar.row + 0.86))));
       for (let line = Math.max(0, top) * width; line < bottom * width; line += width) {
         for (let at = left; at < right; at++) pixels[line + at] = at < workFrom ? changeover : color;
+      }
+
+      for (const pause of bar.pauses ?? NO_PAUSES) {
+        // The first pixel keeps its colour, so that the shortest bar is still seen.
+        const from = Math.max(left + 1, x(pause.start));
+        const to = Math.min(right, x(pause.end));
+        if (from >= to) continue;
+        for (let line = Math.max(0, top) * width; line < bottom * width; line += width) {
+          pixels.fill(paused, line + from, line + to);
+        }
       }
     }
   }

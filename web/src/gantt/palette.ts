@@ -1,38 +1,48 @@
 import type { Translate } from '../i18n';
 import type { BarState } from './model';
 
-interface Look {
+/** A bar's colour. All are light, so that one dark ink is legible on work and on pauses. */
+export interface Look {
   fill: string;
-  text: string;
-  name: (t: Translate) => string;
+  /** The same during a pause. */
+  pale: string;
+  /** Precedes the caption, and says the same as the colour. */
+  mark: string;
 }
 
-/** In drawing order, so that work at risk is never covered. */
-export const STATES: Record<BarState, Look> = {
-  finished: { fill: '#c5ccd6', text: '#2b3440', name: (t) => t('Finished', '已完工') },
-  held: { fill: '#dccff5', text: '#3b2670', name: (t) => t('On hold', '预留中') },
-  pool: { fill: '#6f4fb8', text: '#ffffff', name: (t) => t('Pool work', '联盟任务') },
-  planned: { fill: '#a3c9f0', text: '#10233c', name: (t) => t('Planned', '已排产') },
-  frozen: { fill: '#2f6fb5', text: '#ffffff', name: (t) => t('Frozen', '已锁定') },
-  running: { fill: '#1f8456', text: '#ffffff', name: (t) => t('Running', '加工中') },
-  assumed: { fill: '#a9dfc3', text: '#10233c', name: (t) => t('Running (assumed)', '加工中（按计划推定）') },
-  stopped: { fill: '#d9dde3', text: '#000000', name: (t) => t('Stopped by a breakdown', '因停机中断') },
-  outside: { fill: '#e3c9a3', text: '#10233c', name: (t) => t('Outside step', '外协') },
-  atRisk: { fill: '#d42a30', text: '#ffffff', name: (t) => t('At risk', '交期有风险') },
+const BLUE: Look = { fill: '#9cc5f0', pale: '#dbe8f6', mark: '' };
+const GREEN: Look = { fill: '#74cf9f', pale: '#d3eadf', mark: '►' };
+const RED: Look = { fill: '#f5837a', pale: '#f6d9d8', mark: '!' };
+const PURPLE: Look = { fill: '#bfa3f0', pale: '#e5def5', mark: '◆' };
+const GREY: Look = { fill: '#c5ccd6', pale: '#e2e6eb', mark: '✓' };
+
+/**
+ * States share colours, and a bar's details name its state. They are in drawing order, so that work
+ * at risk is never covered.
+ */
+export const STATES: Record<BarState, Look & { name: (t: Translate) => string }> = {
+  finished: { ...GREY, name: (t) => t('Finished', '已完工') },
+  pool: { ...PURPLE, name: (t) => t('Pool work', '联盟任务') },
+  held: { ...BLUE, name: (t) => t('On hold', '预留中') },
+  planned: { ...BLUE, name: (t) => t('Planned', '已排产') },
+  frozen: { ...BLUE, name: (t) => t('Frozen', '已锁定') },
+  outside: { ...BLUE, name: (t) => t('Outside step', '外协') },
+  stopped: { ...BLUE, mark: '×', name: (t) => t('Stopped by a breakdown', '因停机中断') },
+  running: { ...GREEN, name: (t) => t('Running', '加工中') },
+  assumed: { ...GREEN, name: (t) => t('Running (assumed)', '加工中（按计划推定）') },
+  atRisk: { ...RED, name: (t) => t('At risk', '交期有风险') },
 };
 
 export const INK = {
   open: '#ffffff',
-  closed: '#edf0f4',
-  lent: '#cdbcf0',
+  closed: '#f0f2f5',
+  lent: PURPLE.fill,
   overtime: '#ffd98a',
-  outage: '#a8200d',
-  pause: 'rgba(237, 240, 244, 0.78)',
+  changeover: '#ffd98a',
+  alarm: '#b3261e',
   heading: '#e1e9f3',
   grid: 'rgba(16, 35, 60, 0.07)',
   line: '#d3dae3',
-  changeover: '#f0b54a',
-  now: '#b34700',
   text: '#1b2430',
   muted: '#5a6472',
 } as const;

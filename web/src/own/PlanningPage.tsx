@@ -1,6 +1,13 @@
-import { FieldTimeOutlined, PlusOutlined, SyncOutlined, ThunderboltOutlined, UploadOutlined } from '@ant-design/icons';
+import {
+  DownOutlined,
+  FieldTimeOutlined,
+  PlusOutlined,
+  SyncOutlined,
+  ThunderboltOutlined,
+  UploadOutlined,
+} from '@ant-design/icons';
 import { Alert, Button } from 'antd';
-import { lazy, type ReactNode } from 'react';
+import { lazy, type ReactNode, useState } from 'react';
 import { useT } from '../i18n';
 import { useParam } from '../lib/useParam';
 import { usePlant } from '../plant/plants/chosen';
@@ -96,33 +103,56 @@ function DefaultShifts(): ReactNode {
   );
 }
 
+/** On a phone the actions would push the day's work off the screen, so they start folded there. */
+function FoldedActions({ board }: { board: Board }): ReactNode {
+  const t = useT();
+  const [isOpen, setOpen] = useState(false);
+
+  return (
+    <>
+      <Button
+        className="own-actions-toggle"
+        aria-expanded={isOpen}
+        icon={<DownOutlined aria-hidden rotate={isOpen ? 180 : 0} />}
+        iconPlacement="end"
+        onClick={() => setOpen(!isOpen)}
+      >
+        {t('Actions', '操作')}
+      </Button>
+      <Actions board={board} />
+    </>
+  );
+}
+
 export default function PlanningPage(): ReactNode {
   const [t, [bounds, toolbar], [reference, setReference]] = [useT(), usePeriod(), useParam('order')];
   const query = useBoard(usePlant().id, bounds.start, bounds.end);
   return (
-    <Page wide title={t('Planning board', '排产看板')} actions={query.data && <Actions board={query.data} />}>
-      <Loaded query={query}>
-        {(board) => (
-          <>
-            {board.usesDefaultShifts && <DefaultShifts />}
-            <PageTabs
-              tabs={[
-                {
-                  key: 'board',
-                  label: t('Board', '看板'),
-                  children: (
-                    <BoardTab board={board} bounds={bounds} isLoading={query.isPlaceholderData} toolbar={toolbar} />
-                  ),
-                },
-                { key: 'orders', label: t('Own orders', '自有订单'), children: <OrdersTab /> },
-                { key: 'load', label: t('Load', '负荷'), children: <LoadTab /> },
-                { key: 'settings', label: t('Settings', '排产设置'), children: <SettingsTab board={board} /> },
-              ]}
-            />
-            {reference && <OrderDialog reference={reference} board={board} onClose={() => setReference()} />}
-          </>
-        )}
-      </Loaded>
-    </Page>
+    <div className="own-planning">
+      <Page wide title={t('Planning board', '排产看板')} actions={query.data && <FoldedActions board={query.data} />}>
+        <Loaded query={query}>
+          {(board) => (
+            <>
+              {board.usesDefaultShifts && <DefaultShifts />}
+              <PageTabs
+                tabs={[
+                  {
+                    key: 'board',
+                    label: t('Board', '看板'),
+                    children: (
+                      <BoardTab board={board} bounds={bounds} isLoading={query.isPlaceholderData} toolbar={toolbar} />
+                    ),
+                  },
+                  { key: 'orders', label: t('Own orders', '自有订单'), children: <OrdersTab /> },
+                  { key: 'load', label: t('Load', '负荷'), children: <LoadTab /> },
+                  { key: 'settings', label: t('Settings', '排产设置'), children: <SettingsTab board={board} /> },
+                ]}
+              />
+              {reference && <OrderDialog reference={reference} board={board} onClose={() => setReference()} />}
+            </>
+          )}
+        </Loaded>
+      </Page>
+    </div>
   );
 }

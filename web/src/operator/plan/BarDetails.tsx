@@ -4,8 +4,10 @@ import type { ReactNode } from 'react';
 import { Link } from 'react-router';
 import type { Bar, Row } from '../../gantt/model';
 import { STATES } from '../../gantt/palette';
+import { pauseText } from '../../gantt/pauses';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
+import { joined } from '../../lib/text';
 import { bookingService, namer, useBuyers } from '../data';
 import { operationName, period } from './describe';
 
@@ -15,15 +17,18 @@ export function BarTip({ bar, row }: { bar: Bar; row: Row }): ReactNode {
   return (
     <>
       <strong>
-        {bar.bookingId} · {operationName(bar, t)}
+        {bar.labels[0]} · {operationName(bar, t)}
       </strong>
       <div>
         {row.plantName} · {row.name}
       </div>
       <div>{period(bar, t)}</div>
       <div>
-        {STATES[bar.state].name(t)} · {format.duration(bar.end - bar.start)}
-        {bar.changeoverS > 0 && t(`, with ${changeover} changeover`, `，含换型 ${changeover}`)}
+        {joined(
+          STATES[bar.state].name(t),
+          bar.changeoverS > 0 && t(`${changeover} changeover`, `换型 ${changeover}`),
+          pauseText(bar, t),
+        )}
       </div>
     </>
   );
@@ -36,17 +41,21 @@ export function Selection({ bar, row, onClear }: { bar: Bar; row: Row; onClear: 
     queryFn: () => bookingService.getBooking({ bookingId: bar.bookingId }),
   }).data?.booking;
   const promised = format.dateTime(booking?.promise?.byS ?? 0);
-  const order = booking && [
-    booking.order?.reference,
-    buyerName(booking.buyer),
-    t(`promised by ${promised}`, `承诺交期 ${promised}`),
-  ];
+  const terms = booking && joined(buyerName(booking.buyer), t(`promised by ${promised}`, `承诺交期 ${promised}`));
+
   return (
     <div className="gantt-selection">
       <div>
-        <strong>{[bar.bookingId, ...(order ?? [])].filter(Boolean).join(' · ')}</strong>
+        <strong>{joined(bar.labels[0], terms)}</strong>
         <div>
-          {[operationName(bar, t), row.plantName, row.name, period(bar, t), STATES[bar.state].name(t)].join(' · ')}
+          {joined(
+            operationName(bar, t),
+            row.plantName,
+            row.name,
+            period(bar, t),
+            pauseText(bar, t),
+            STATES[bar.state].name(t),
+          )}
         </div>
       </div>
       <Link to={`/orders/${bar.bookingId}`}>{t('Open booking', '查看订单')}</Link>

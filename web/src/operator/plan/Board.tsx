@@ -2,11 +2,13 @@ import { Segmented, Select } from 'antd';
 import { lazy, type ReactNode, Suspense, useEffect, useMemo, useState } from 'react';
 import { classId, useCatalogue } from '../../api/catalogue';
 import { useT } from '../../i18n';
+import { joined } from '../../lib/text';
 import { useParam } from '../../lib/useParam';
 import { Loading } from '../../ui/Loaded';
 import { namer, useMachines, usePlants } from '../data';
 import { Gantt } from './Gantt';
 import { buildModel, loadsOf, type PlanData } from './model';
+import { captioner } from './names';
 
 const PlanTable = lazy(() => import('./PlanTable'));
 
@@ -26,7 +28,7 @@ function FilterSelect({ param, label, all, options }: FilterProps): ReactNode {
       placeholder={all}
       allowClear
       showSearch={{ optionFilterProp: 'label' }}
-      popupMatchSelectWidth={240}
+      popupMatchSelectWidth={300}
       options={options}
       value={value || undefined}
       onChange={setValue}
@@ -58,14 +60,19 @@ export function Board({ data }: { data: PlanData }): ReactNode {
     [data, plant, machineClass, booking, names, loads],
   );
   const options = useMemo(() => {
-    const of = (ids: string[], name = (id: string): string => id): FilterProps['options'] =>
+    const of = (ids: string[], name: (id: string) => string): FilterProps['options'] =>
       [...new Set(ids)].sort().map((value) => ({ value, label: name(value) }));
     const { rows, entries } = data.plan;
     const plantIds = rows.map((row) => row.plantId);
+    const bookingIds = entries.map((entry) => entry.bookingId);
+    const captionsOf = captioner(data.plan);
+    // The id tells apart orders of one part, and can be searched for.
+    const bookingName = (id: string): string => joined(...new Set([captionsOf(id)[0], id]));
+
     return {
       plants: of(plantIds, names.plant),
       classes: of(rows.map(classId), names.machineClass),
-      bookings: of(entries.map((entry) => entry.bookingId)),
+      bookings: of(bookingIds, bookingName),
     };
   }, [data, names]);
 

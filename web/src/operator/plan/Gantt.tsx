@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { GanttChart, type LegendItem } from '../../gantt/GanttChart';
+import { GanttChart } from '../../gantt/GanttChart';
 import type { Model } from '../../gantt/model';
 import { INK, STATES } from '../../gantt/palette';
 import { useT } from '../../i18n';
@@ -14,7 +14,7 @@ interface Props {
 
 export function Gantt(props: Props): ReactNode {
   const [t, machines, bars] = [useT(), props.model.machines, props.model.bars.length];
-  const { planned, frozen, running, finished, held, atRisk } = STATES;
+  const { planned, running, atRisk, finished } = STATES;
   return (
     <GanttChart
       {...props}
@@ -23,11 +23,13 @@ export function Gantt(props: Props): ReactNode {
         `甘特图：${machines} 台设备，${bars} 道工序。表格视图列出相同内容。`,
       )}
       legend={[
-        ...[planned, frozen, running, finished, held, atRisk].map(({ fill, name }): LegendItem => [name(t), fill]),
-        [t('Changeover', '换型'), INK.changeover],
-        [t('Lent', '共享时段'), INK.open],
-        [t('Not lent, or down', '未共享或停机'), INK.closed],
+        ...[planned, running, atRisk, finished].map((state) => ({ ...state, name: state.name(t) })),
+        { name: t('Changeover', '换型'), fill: INK.changeover },
       ]}
+      help={t(
+        'White is lent time, and the dark line is now. A dashed bar is only held.',
+        '白底是共享时段，深色竖线是当前时间，虚线框表示仅为预留。',
+      )}
       tip={(bar, row) => <BarTip bar={bar} row={row} />}
       selection={(bar, row, clear) => <Selection bar={bar} row={row} onClear={clear} />}
     />

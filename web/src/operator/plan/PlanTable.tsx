@@ -25,7 +25,7 @@ export default function PlanTable({ model, booking }: { model: Model; booking: s
           title: t('Booking', '订单'),
           render: (_, bar) => (
             <TwoLines
-              first={<Link to={`/orders/${bar.bookingId}`}>{bar.bookingId}</Link>}
+              first={<Link to={`/orders/${bar.bookingId}`}>{bar.labels[0]}</Link>}
               second={operationName(bar, t)}
             />
           ),

@@ -17,14 +17,33 @@ const plan = create(GetPlanResponseSchema, {
   ],
 });
 
-function rowsOf(plant: string): string[] {
-  const data = { plan, atRisk: new Set<string>(), held: new Set<string>() };
+function modelOf(plant: string, shown = plan) {
+  const data = { plan: shown, readAtS: 0, atRisk: new Set<string>(), held: new Set<string>() };
   const names = { plant: String, machine: String, machineClass: String };
 
-  return buildModel(data, { plant, machineClass: '', booking: '' }, names, loadsOf(plan)).rows.map(({ name }) => name);
+  return buildModel(data, { plant, machineClass: '', booking: '' }, names, loadsOf(shown));
 }
+
+const rowsOf = (plant: string) => modelOf(plant).rows.map(({ name }) => name);
 
 test('busy machines come first, and an unlent one shows only with its plant', () => {
   expect(rowsOf('')).toEqual(['b', 'mill', 'grinder', 'a', 'lathe']);
   expect(rowsOf('a')).toEqual(['a', 'lathe', 'saw']);
+});
+
+test('a bar is named by its part, its reference or its id, and pauses while its machine is closed', () => {
+  const named = create(GetPlanResponseSchema, {
+    rows: [{ machineId: 'mill', open: [...open, { startS: 2000n, endS: 3000n }] }],
+    entries: ['b1', 'b2', 'b3'].map((bookingId) => ({ machineId: 'mill', bookingId, assignment: { endS: 2100n } })),
+    labels: [
+      { bookingId: 'b1', part: '减速机输入轴', reference: 'PO-7' },
+      { bookingId: 'b2', reference: 'P-8' },
+    ],
+  });
+
+  const [withPart, withReference, withNeither] = modelOf('', named).bars;
+
+  expect(withPart.labels).toEqual(['减速机输入轴 · PO-7', '减速机输入轴', '减速机输…', '减速…']);
+  expect([withReference.labels[0], withNeither.labels[0]]).toEqual(['P-8', 'b3']);
+  expect(withPart.pauses).toEqual([{ start: 900, end: 2000 }]);
 });

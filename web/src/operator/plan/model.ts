@@ -1,12 +1,16 @@
 /** The pool's plan as rows of bars. */
 
 import { classId } from '../../api/catalogue';
-import { type Bar, type BarState, type Model, type Row, spanOf } from '../../gantt/model';
+import { type Bar, type BarState, type Model, type Row, type Span, spanOf } from '../../gantt/model';
+import { pausesIn } from '../../gantt/pauses';
 import { OperationState } from '../../gen/millpool/v1/booking_pb';
 import type { GetPlanResponse, Optimisation, PlanEntry, PlanRow } from '../../gen/millpool/v1/plan_pb';
+import { captioner } from './names';
 
 export interface PlanData {
   plan: GetPlanResponse;
+  /** When it was read. The machines' open time before that may be gone. */
+  readAtS: number;
   atRisk: Set<string>;
   held: Set<string>;
 }
@@ -37,18 +41,23 @@ function stateOf({ assignment, bookingId, frozen }: PlanEntry, data: PlanData): 
   return frozen ? 'frozen' : 'planned';
 }
 
-function barOf(entry: PlanEntry, data: PlanData, row: number): Bar {
+function barOf(entry: PlanEntry, data: PlanData, row: number, open: Span[], labels: string[]): Bar {
   const { operation, subLot, changeoverS, startS, endS } = entry.assignment!;
+  const span = { start: Number(startS), end: Number(endS) };
+
   return {
     key: `${entry.bookingId}/${subLot}/${operation}`,
     bookingId: entry.bookingId,
     operation: operation + 1,
     subLot,
     changeoverS,
-    start: Number(startS),
-    end: Number(endS),
+    start: span.start,
+    end: span.end,
     state: stateOf(entry, data),
     row,
+    labels,
+    isTentative: data.held.has(entry.bookingId),
+    pauses: pausesIn(span, open, data.readAtS),
   };
 }
 
@@ -82,19 +91,23 @@ export function buildModel(data: PlanData, filter: Filter, names: Namers, loads:
   const plants = [...grouped(machines, (row) => row.plantId)];
   plants.sort(([a, ofA], [b, ofB]) => loadOf(ofB) - loadOf(ofA) || compare(names.plant(a), names.plant(b)));
 
+  const captionsOf = captioner(data.plan);
   const rows: Row[] = [];
   for (const [plantId, group] of plants) {
     const plantName = names.plant(plantId);
     rows.push({ name: plantName, detail: '', plantName, machines: group.length, open: [], changeovers: [], bars: [] });
     for (const machine of group) {
+      const open = machine.open.map(spanOf);
       rows.push({
         name: names.machine(machine.machineId),
         detail: names.machineClass(classId(machine)),
         plantName,
         machines: 0,
-        open: machine.open.map(spanOf),
+        open,
         changeovers: (changeovers.get(machine.machineId) ?? []).map(({ window }) => spanOf(window)),
-        bars: (entries.get(machine.machineId) ?? []).map((entry) => barOf(entry, data, rows.length)),
+        bars: (entries.get(machine.machineId) ?? []).map((entry) =>
+          barOf(entry, data, rows.length, open, captionsOf(entry.bookingId)),
+        ),
       });
     }
   }

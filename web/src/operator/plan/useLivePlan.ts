@@ -20,7 +20,12 @@ async function fetchPlan(): Promise<PlanData> {
     listBookings({ atRiskOnly: true }),
     listBookings({ status: BookingStatus.HELD }),
   ]);
-  return { plan, atRisk: new Set(atRisk.map(({ id }) => id)), held: new Set(held.map(({ id }) => id)) };
+  return {
+    plan,
+    readAtS: nowS(),
+    atRisk: new Set(atRisk.map(({ id }) => id)),
+    held: new Set(held.map(({ id }) => id)),
+  };
 }
 
 /** The plan's figures as they change, and the plan itself, downloaded again when they show that it is stale. */

@@ -2,9 +2,11 @@ import { Button } from 'antd';
 import { type ReactNode, useMemo, useState } from 'react';
 import { Link } from 'react-router';
 import { useCatalogue } from '../../api/catalogue';
-import { GanttChart, type LegendItem } from '../../gantt/GanttChart';
+import { GanttChart } from '../../gantt/GanttChart';
+import type { LegendItem } from '../../gantt/Legend';
 import type { Bar, Row, Span } from '../../gantt/model';
 import { INK, STATES } from '../../gantt/palette';
+import { pauseText, secondsDuring } from '../../gantt/pauses';
 import type { BoardBar, BoardMachine } from '../../gen/millpool/v1/own_work_pb';
 import { type Translate, useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
@@ -27,29 +29,31 @@ import { buildModel, NO_FILTER } from './model';
 
 function legendOf(t: Translate): LegendItem[] {
   return [
-    [t('Own order', '自有订单'), STATES.planned.fill],
-    [STATES.running.name(t), STATES.running.fill],
-    [t('Assumed', '按计划推定'), STATES.assumed.fill, { border: `1px dashed ${INK.text}` }],
-    [t('Pause', '班间暂停'), STATES.planned.fill, { opacity: 0.35 }],
-    [STATES.outside.name(t), STATES.outside.fill],
-    [t('Late', '延期'), STATES.atRisk.fill],
-    [STATES.pool.name(t), STATES.pool.fill],
-    [t('Hold or changeover', '预留或换型'), STATES.held.fill],
-    [t('Pinned', '已锁定'), INK.text, { width: 9, height: 9, borderRadius: 9 }],
-    [t('Working time', '工作时间'), INK.open],
-    [t('Overtime', '加班'), INK.overtime],
-    [t('Lent', '共享时段'), INK.lent, { height: 4, boxShadow: 'none' }],
-    [t('Off or blocked', '休息或占用'), INK.closed],
-    [t('Down', '停机'), `repeating-linear-gradient(135deg, ${INK.outage} 0 1px, ${INK.closed} 1px 4px)`],
+    { ...STATES.planned, name: t('Own order', '自有订单') },
+    { ...STATES.running, name: STATES.running.name(t) },
+    { ...STATES.atRisk, name: t('Late', '延期') },
+    { ...STATES.pool, name: STATES.pool.name(t) },
+    { name: t('Overtime', '加班'), fill: INK.overtime },
   ];
 }
 
-function BarFacts({ bar, row, board }: { bar: BoardBar | undefined; row: Row; board: Board }): ReactNode {
+interface FactsProps {
+  bar: BoardBar | undefined;
+  /** The part of it that is drawn as one bar. */
+  drawn: Bar;
+  row: Row;
+  board: Board;
+}
+
+function BarFacts({ bar, drawn, row, board }: FactsProps): ReactNode {
   const [t, format, zone] = [useT(), useFormat(), useZone()];
   if (!bar?.window) return null;
 
   const running = bar.isAssumed ? STATES.assumed : STATES.running;
   const pieces = piecesToMake(bar);
+  const overtimeS = bar.isOwn ? secondsDuring(drawn, row.overtime) : 0;
+  const overtime = format.duration(overtimeS);
+
   return (
     <div>
       <strong>
@@ -73,6 +77,8 @@ function BarFacts({ bar, row, board }: { bar: BoardBar | undefined; row: Row; bo
           bar.isOwn && t(`${pieces} pcs`, `${pieces} 件`),
           madeText(bar, Boolean(board.plant?.reportsProgress), t),
           bar.dueS > 0n && `${t('due', '交期')} ${format.date(bar.dueS)}`,
+          overtimeS > 0 && t(`${overtime} of overtime`, `加班 ${overtime}`),
+          pauseText(drawn, t),
           constraintsText(bar, t),
         )}
       </div>
@@ -89,9 +95,9 @@ export function BoardChart({ board, bounds, toolbar }: { board: Board; bounds: S
     return buildModel(board, { ofMachine, ofVendor: t('Outside', '外协') }, filter);
   }, [board, names, t, filter]);
 
-  function facts({ key }: Bar, row: Row): ReactNode {
-    const outside = model.outsideSources.get(key);
-    if (!outside) return <BarFacts bar={model.sources.get(key)} row={row} board={board} />;
+  function facts(bar: Bar, row: Row): ReactNode {
+    const outside = model.outsideSources.get(bar.key);
+    if (!outside) return <BarFacts bar={model.sources.get(bar.key)} drawn={bar} row={row} board={board} />;
 
     return (
       <div>
@@ -155,8 +161,8 @@ export function BoardChart({ board, bounds, toolbar }: { board: Board; bounds: S
           `甘特图：${model.machines} 台设备，${model.bars.length} 道工序。订单详情中也列有各道工序。`,
         )}
         help={t(
-          'To pin an own step, drag it. Or select it, move it with Shift and the arrow keys, and press Enter.',
-          '拖动自有订单的工序即可调整并锁定；也可先选中，用 Shift+方向键移动，再按回车。',
+          'White is working time, a purple stripe is lent time, and hatching is a breakdown. A dashed bar is only assumed or held, and a dot is a pin. To pin an own step, drag it. Or select it, move it with Shift and the arrow keys, and press Enter.',
+          '白底是工作时间，紫色细条是共享时段，斜线是停机；虚线框表示仅为推定或预留，圆点表示已锁定。拖动自有订单的工序即可调整并锁定；也可先选中，用 Shift+方向键移动，再按回车。',
         )}
         legend={legendOf(t)}
         tip={facts}

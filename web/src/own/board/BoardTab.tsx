@@ -8,6 +8,7 @@ import { Figures } from '../../ui/Figures';
 import type { Board } from '../api';
 import { BrokenPins, HeldOrders, LateOrders, OverdueVendors } from './Attention';
 import { BoardChart } from './BoardChart';
+import { BoardViews } from './BoardViews';
 import { Outages } from './Outages';
 
 interface Props {
@@ -64,7 +65,7 @@ export function BoardTab({ board, bounds, isLoading, toolbar }: Props): ReactNod
         />
       )}
       <Outages board={board} />
-      {hasMachines && <BoardChart board={board} bounds={bounds} toolbar={toolbar} />}
+      {hasMachines && <BoardViews chart={<BoardChart board={board} bounds={bounds} toolbar={toolbar} />} />}
       <PlantDisturbance />
       <OverdueVendors board={board} />
       {board.brokenPins.length > 0 && <BrokenPins pins={board.brokenPins} />}

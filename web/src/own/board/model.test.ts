@@ -17,7 +17,8 @@ function modelOf(reportsProgress: boolean) {
 test('rows are in natural order, and every bar has its own key', () => {
   const { machineIds, bars, sources } = modelOf(true);
   expect([machineIds, sources.size]).toEqual([['two', 'ten'], 5]);
-  expect(bars.map(({ state }) => state)).toEqual(['running', 'atRisk', 'pool', 'held', 'held']);
+  expect(bars.map(({ state }) => state)).toEqual(['running', 'atRisk', 'pool', 'pool', 'pool']);
+  expect(bars.map(({ isTentative }) => isTentative)).toEqual([false, false, false, true, true]);
 });
 
 test('only own steps move, and a running one only if its start is assumed', () => {

@@ -1,6 +1,7 @@
 /** A plant's board as rows of bars. */
 
 import { type Bar, type BarState, type Model, type Row, type Span, spanOf } from '../../gantt/model';
+import { pausesIn } from '../../gantt/pauses';
 import type {
   BoardBar,
   BoardMachine,
@@ -36,20 +37,22 @@ interface Details {
   ofVendor: string;
 }
 
-function stateOf({ isOwn, id, late, running, isAssumed }: BoardBar, isDown: boolean): BarState {
+function stateOf({ isOwn, late, running, isAssumed }: BoardBar, isDown: boolean): BarState {
   if (running && isDown) return 'stopped';
-  if (!isOwn) return id ? 'pool' : 'held';
+  if (!isOwn) return 'pool';
   if (late) return 'atRisk';
   if (!running) return 'planned';
   return isAssumed ? 'assumed' : 'running';
 }
 
-/** The parts of a span that are outside the working time, which is in order. */
-function pausesIn(span: Span, working: Span[]): Span[] {
-  const worked = working.filter(({ start, end }) => end > span.start && start < span.end);
-  return [span.start, ...worked.map(({ end }) => end)]
-    .map((start, index) => ({ start, end: worked[index]?.start ?? span.end }))
-    .filter(({ start, end }) => start < end);
+/** A bar's captions, longest first. A plant knows its own work by number, and pool work by part. */
+function labelsOf(bar: BoardBar): string[] {
+  if (!bar.isOwn) return [joined(bar.part, bar.reference), bar.part || bar.reference || bar.id].filter(Boolean);
+
+  const detail = joined(bar.stepLabel, bar.run > 0 && `×${piecesToMake(bar)}`);
+  const name = joined(bar.reference, bar.part);
+  // Without brackets, order 60108 at step 1 would look like order 60108-1.
+  return [detail && `${name} (${detail})`, name, bar.reference].filter(Boolean);
 }
 
 /** A machine whose repair is overdue is still down now. */
@@ -92,6 +95,7 @@ export function buildModel(board: GetPlanningBoardResponse, details: Details, fi
 
   const machines = byName(board.machines.filter(isShown));
   const working = machines.map((machine) => machine.working.map(spanOf));
+  const lent = machines.map((machine) => machine.lent.map(spanOf));
   const machineRows = [...machines.keys()];
   const machineIds = machines.map(({ machine }) => machine!.id);
   const rowOf = new Map(machineIds.map((id, row) => [id, row]));
@@ -99,11 +103,7 @@ export function buildModel(board: GetPlanningBoardResponse, details: Details, fi
 
   function barOf(source: BoardBar, row: number): Bar {
     const span = spanOf(source.window);
-    // The board has no working time for the past.
-    const ahead = { ...span, start: Math.max(span.start, Number(board.nowS)) };
     const state = stateOf(source, machines[row]!.down);
-    const name = source.reference || source.id;
-    const detail = joined(source.stepLabel, source.run > 0 && `×${piecesToMake(source)}`);
     const [step, place] = [`${source.id}/${source.step}/${Math.max(source.run, 1)}`, `${row}@${span.start}`];
     // Holds have no id, and a step that pauses for pool work has several bars.
     const key = source.id && !sources.has(step) ? step : `${step}/${place}`;
@@ -120,12 +120,11 @@ export function buildModel(board: GetPlanningBoardResponse, details: Details, fi
       // The chart joins the bars of a sub-lot with a line, and runs do not follow each other.
       subLot: Math.max(source.run - 1, 0),
       changeoverS: 0,
-      // Without brackets, order 60108 at step 1 would look like order 60108-1.
-      labels: detail ? [`${name} (${detail})`, name] : [name],
+      labels: labelsOf(source),
       isPinned: source.pinned,
-      isAssumed: source.running && source.isAssumed,
+      isTentative: !source.id || (source.running && source.isAssumed),
       isFaded: !isFound(source),
-      pauses: source.isOwn ? pausesIn(ahead, working[row]!) : undefined,
+      pauses: pausesIn(span, source.isOwn ? working[row]! : lent[row]!, Number(board.nowS)),
       targets: isMovable ? machineRows : [],
       eligible: source.eligibleMachineIds.flatMap((id) => rowOf.get(id) ?? []),
     };
@@ -138,7 +137,7 @@ export function buildModel(board: GetPlanningBoardResponse, details: Details, fi
     machines: 0,
     open: working[row]!,
     outage: machine.outage && outageSpan(spanOf(machine.outage), Number(board.nowS)),
-    lent: machine.lent.map(spanOf),
+    lent: lent[row],
     overtime: board.overtime.filter((time) => time.machine === machineIds[row]).map(({ window }) => spanOf(window)),
     changeovers: [],
     bars: aroundPoolWork(machine.bars).map((bar) => barOf(bar, row)),

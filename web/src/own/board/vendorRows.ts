@@ -37,7 +37,7 @@ function barOf(step: OwnOutsideView, row: number, orderId = `outside/${step.refe
     subLot: 0,
     changeoverS: 0,
     labels: [joined(step.reference, step.part), step.reference],
-    isAssumed: step.isAssumed && step.status !== OwnOutsideStatus.OPEN,
+    isTentative: step.isAssumed && step.status !== OwnOutsideStatus.OPEN,
   };
 }
 
