@@ -29,7 +29,7 @@ export function RiskBanner(): ReactNode {
   const [t, { pathname }, { data: bookings = [] }] = [useT(), useLocation(), useBookingsAtRisk()];
   const [first, count] = [bookings[0], bookings.length];
   if (!first) return null;
-  const target = count === 1 ? `/orders/${first.id}` : '/orders?status=at-risk';
+  const target = count === 1 ? `/orders/${first.id}` : '/purchases?status=at-risk';
   return (
     <div role="alert" className="risk-banner no-print">
       <WarningFilled aria-hidden /> {count === 1 ? aboutOne(first, t) : aboutSeveral(bookings, t)}{' '}

@@ -1,4 +1,4 @@
-import { AccountBookOutlined, ClockCircleOutlined, ProfileOutlined, ShoppingCartOutlined } from '@ant-design/icons';
+import { AccountBookOutlined, ClockCircleOutlined, ShoppingCartOutlined } from '@ant-design/icons';
 import { lazy, type ReactNode } from 'react';
 import { Route } from 'react-router';
 import { useMay } from '../auth/rights';
@@ -17,10 +17,9 @@ import './buyer.css';
 
 const BillingPage = lazy(() => import('../access/OwnBilling'));
 const HourlyPage = lazy(() => import('../hourly/HourlyPage'));
-const OrdersPage = lazy(() => import('./OrdersPage'));
 const OrderPage = lazy(() => import('../orders/OrderPage'));
 const PlantProfilePage = lazy(() => import('../profile/PlantProfilePage'));
-const PurchaseList = lazy(() => import('../purchase/PurchaseList'));
+const PurchaseList = lazy(() => import('./list/PurchaseList'));
 const PurchasePage = lazy(() => import('../purchase/PurchasePage'));
 const SessionsPage = lazy(() => import('./SessionsPage'));
 const SessionPage = lazy(() => import('../remote/SessionPage'));
@@ -28,9 +27,8 @@ const TimesPage = lazy(() => import('../learning/TimesPage'));
 const TodoPage = lazy(() => import('./TodoPage'));
 
 const NAV: NavItem[] = [
-  { to: '/purchases', label: (t) => t('Purchases', '采购'), icon: <ShoppingCartOutlined />, duties: [Duty.PLANNER] },
+  { to: '/purchases', label: (t) => t('Purchases', '采购'), icon: <ShoppingCartOutlined /> },
   { to: '/hourly', label: (t) => t('Hourly', '租机时'), icon: <ClockCircleOutlined />, duties: [Duty.PLANNER] },
-  { to: '/orders', label: (t) => t('Orders', '我的订单'), icon: <ProfileOutlined /> },
   {
     to: '/billing',
     label: (t) => t('Billing', '对账'),
@@ -40,22 +38,24 @@ const NAV: NavItem[] = [
 ];
 
 export default function Area(): ReactNode {
+  const mayPlan = useMay(Duty.PLANNER);
   useBookingWatch('');
+
   return (
     <Frame nav={useNavWithTodos([...NAV, useRemoteNav()])} banner={<RiskBanner />}>
-      <AreaRoutes home={useMay(Duty.PLANNER) ? NEW_PURCHASE : '/orders'}>
+      <AreaRoutes home={mayPlan ? NEW_PURCHASE : '/purchases'}>
         <Route path="/todo" element={<TodoPage />} />
         <Route path="/purchases" element={<PurchaseList />} />
-        <Route path="/purchases/:id" element={<PurchasePage />} />
+        {mayPlan && <Route path="/purchases/:id" element={<PurchasePage />} />}
         <Route path="/plants/:plantId" element={<PlantProfilePage />} />
         <Route path="/hourly" element={<HourlyPage />} />
-        <Route path="/orders" element={<OrdersPage />} />
         <Route path="/orders/:id" element={<OrderPage />} />
         <Route path="/times" element={<TimesPage />} />
         <Route path="/billing" element={<BillingPage />} />
         <Route path="/sessions" element={<SessionsPage />} />
         <Route path="/sessions/:id" element={<SessionPage />} />
         <Route path="/planning" element={<OnMemberSide />} />
+        <Route path="/orders" element={<Moved to="/purchases" />} />
         <Route path="/quote" element={<Moved to={NEW_PURCHASE} />} />
         <Route path="/parts" element={<Moved to={NEW_PURCHASE} view="library" />} />
         <Route path="/import" element={<Moved to={NEW_PURCHASE} view="table" />} />
