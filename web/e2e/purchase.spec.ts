@@ -76,8 +76,8 @@ test('three models and a PDF go to a settled statement, with no time typed @main
     await button(page, `Book for ${total}`).dblclick();
     await expect(page.getByRole('heading', { level: 1 })).toHaveText('Purchase PO-2701');
     await expect(region(page, 'Progress').getByRole('listitem')).toContainText(NAMES);
-    await visit(page, '/orders');
-    await expect(page.locator('tbody tr')).toContainText([`PO-27010 of 4 done`, ...NAMES]);
+    await visit(page, '/purchases');
+    await expect(page.locator('tbody tr')).toContainText(NAMES);
     await expect(row(page, 'PO-2701')).toContainText(total);
   });
 

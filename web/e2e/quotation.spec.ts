@@ -108,7 +108,7 @@ test('three parts with supplied material go from a quotation to the statement', 
   await test.step('it is reopened and booked after the material price rose', async () => {
     await listPrices(cluster, 4000n);
     await go(page, 'Purchases');
-    await row(page, 'Not booked').getByRole('link').click();
+    await row(page, 'Not booked').getByRole('link').first().click();
     await page.getByRole('link', { name: /^Q\d{8}/ }).click();
     // 32.3 kg at ¥10 more.
     await expect(region(page, 'Current price')).toContainText('¥323.00 more than quoted');
@@ -297,5 +297,5 @@ test('a quotation without a purchase is listed, booked, repeated and deleted', a
   await expect(region(page, 'Booked: 1 of 1')).toBeVisible();
   await button(page, 'Delete').click();
   await confirm(page, 'Delete');
-  await expect(page.locator('.order-link')).toHaveText([/^P\d{8}/]);
+  await expect(page.locator('.bought .status-pill')).toHaveText(['Not booked', 'Confirmed']);
 });

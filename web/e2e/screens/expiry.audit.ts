@@ -29,7 +29,7 @@ test('an answer expires, is renewed and booked, and the order is late', async ({
   await test.step('the buyer is told, and asks again', async () => {
     await cluster.skipAhead(8 * DAY_S);
     await openAs(page, cluster, BUYER, '/purchases');
-    await expect(row(page, '压板')).toContainText('1 expired');
+    await expect(row(page, '压板')).toContainText('Price expired');
     await (await todo(page, 'Answers have expired')).getByRole('link').click();
     await audit(page, 'answer-expired', 'buyer /purchases/:id', 'The last answer expired on');
     await button(part, 'Ask again').click();
@@ -64,5 +64,5 @@ test('an answer expires, is renewed and booked, and the order is late', async ({
   await expect(region(page, 'Progress')).toBeVisible();
   await cluster.skipAhead(5 * DAY_S);
   await openAs(page, cluster, BUYER, '/purchases');
-  await audit(page, 'purchase-late', 'buyer /purchases', row(page, /0 of 1 made\d days late/));
+  await audit(page, 'purchase-late', 'buyer /purchases', row(page, /\d days late/));
 });

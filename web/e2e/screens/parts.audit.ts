@@ -25,7 +25,7 @@ test('an enquiry', async ({ page, start }) => {
 
   await openAs(page, cluster, BUYER, '/enquiries');
   await audit(page, 'enquiries', 'buyer /purchases', row(page, 'ZX-105'));
-  await row(page, 'ZX-105').getByRole('link').click();
+  await row(page, 'ZX-105').locator('.order-link').click();
   await audit(page, 'enquiry', 'buyer /purchases/:id', button(page, 'Choose'));
   await button(page, 'Choose').click();
   await dialog.getByRole('button', { name: 'Book for' }).click();

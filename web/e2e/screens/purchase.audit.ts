@@ -51,7 +51,7 @@ test('supplies, a purchase and its quotation', async ({ page, start }) => {
   await visit(page, '/purchases');
   await audit(page, 'purchases', 'buyer /purchases', 'Not booked');
   await listPrices(cluster, 3200n);
-  await row(page, 'Not booked').getByRole('link').click();
+  await row(page, 'Not booked').getByRole('link').first().click();
   await page.getByRole('link', { name: /^Q\d{8}/ }).click();
   await audit(page, 'quotation', 'buyer /purchases/:id', 'more than quoted');
   for (const language of process.env.SHOTS ? ['en', 'zh'] : []) {
@@ -126,6 +126,6 @@ test('a purchase from drawings', async ({ page, newPage, start }) => {
   await bookButton(page).click();
   await expect(page.getByRole('dialog')).toHaveCount(0);
   await audit(page, 'purchase-booked', 'buyer /purchases/:id', region(page, 'Progress'));
-  await visit(page, '/orders');
-  await audit(page, 'orders-by-purchase', 'buyer /orders', '0 of 4 done');
+  await visit(page, '/purchases');
+  await audit(page, 'purchases-booked', 'buyer /purchases', 'Total ¥');
 });

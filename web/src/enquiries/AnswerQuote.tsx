@@ -4,14 +4,15 @@ import { Alert, Button } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { useNavigate } from 'react-router';
 import { type BookResponse, Objective, type Option, type Order, OrderSchema } from '../gen/millpool/v1/booking_pb';
+import type { AskedPlant } from '../gen/millpool/v1/parts_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { bookingService } from '../orders/api';
 import type { JustBooked } from '../orders/OrderPage';
 import { PriceFacts } from '../orders/PriceFacts';
-import { fixedPriceText } from '../orders/priceLines';
 import { Scope } from '../orders/Scope';
 import { Terms } from '../orders/Terms';
+import { unitPriceFen } from '../orders/unitPrice';
 import { OvertimeNote } from '../overtime/OvertimeNote';
 import { Facts } from '../ui/Facts';
 import { FormDialog } from '../ui/FormDialog';
@@ -43,7 +44,7 @@ function OfferFacts(offer: Offer): ReactNode {
             oneOffOf(order) ? t('Total with one-off cost', '总价（含一次性费用）') : t('Total', '总价'),
             format.money(totalOf(offer)),
           ],
-          [t('Each', '折合单价'), format.money(Math.round(totalOf(offer) / order.quantity))],
+          [t('Unit price', '单价'), format.money(unitPriceFen(option.price!, order.quantity))],
           [t('Promised by', '承诺交期'), format.dateTime(option.promisedByS)],
           [
             t('After your due date', '晚于期望交期'),
@@ -57,12 +58,12 @@ function OfferFacts(offer: Offer): ReactNode {
 }
 
 /** A plant's answer as a quote on the live schedule. */
-export function AnswerQuote({ answer, fenPerPiece }: { answer: Order; fenPerPiece: bigint }): ReactNode {
+export function AnswerQuote({ plant }: { plant: AskedPlant }): ReactNode {
   // The buyer chooses by price and date, so the limits that it set before asking must not hide an answer.
-  const order = { ...answer, budgetFen: 0n, deadlineS: 0n };
+  const order = { ...plant.order!, budgetFen: 0n, deadlineS: 0n };
   const [t, format, navigate, [chosen, setChosen]] = [useT(), useFormat(), useNavigate(), useState<Offer>()];
   const quote = useQuery({
-    queryKey: ['answer-quote', toJsonString(OrderSchema, order), `${fenPerPiece}`],
+    queryKey: ['answer-quote', toJsonString(OrderSchema, order), `${plant.fenPerPiece}`, plant.leadDays],
     queryFn: ({ signal }) => bookingService.quote({ order }, { signal }),
     refetchInterval: ({ state }) => (state.data?.options.length && !state.error ? REFRESH_MS : false),
     enabled: !chosen,
@@ -115,14 +116,13 @@ export function AnswerQuote({ answer, fenPerPiece }: { answer: Order; fenPerPiec
                 )}
               </div>
             )}
-            {fenPerPiece > 0 && <div>{fixedPriceText(fenPerPiece, t, format)}</div>}
             <PriceFacts price={chosen.option.price} />
             <Scope order={chosen.order} />
             <Terms terms={chosen.option.commercialTerms} />
             <p>
               {t(
-                'The plant stands by its times: the price rises only if you agree. Booking ends the enquiry.',
-                '工时由工厂负责，未经您同意不会加价。下单后本次询价即结束。',
+                'The price rises only if you agree. Booking ends the enquiry.',
+                '未经您同意不会加价。下单后本次询价即结束。',
               )}
             </p>
           </div>

@@ -1,4 +1,4 @@
-import { useQuery } from '@tanstack/react-query';
+import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { Button } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { Navigate, useParams } from 'react-router';
@@ -7,7 +7,7 @@ import { usePerson } from '../auth/session';
 import { POLL_MS } from '../fulfilment/api';
 import { Files } from '../fulfilment/Files';
 import { Role } from '../gen/millpool/v1/admin_pb';
-import { type AskedPlant, type Enquiry, EnquiryStage } from '../gen/millpool/v1/parts_pb';
+import type { AskedPlant, Enquiry } from '../gen/millpool/v1/parts_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { joined } from '../lib/text';
@@ -18,15 +18,19 @@ import { RouteTable } from '../parts/RouteTable';
 import { openDraftOf } from '../purchase/model/stored';
 import { purchaseIdOf } from '../purchase/paths';
 import { useStartPurchase } from '../purchase/start';
+import { useLineWords } from '../quotations/line';
 import { Facts } from '../ui/Facts';
 import { LinkButton } from '../ui/LinkButton';
 import { Loaded } from '../ui/Loaded';
 import { Page } from '../ui/Page';
 import { Section } from '../ui/Section';
 import { AnswerQuote } from './AnswerQuote';
+import { isBookable, jointName } from './answers';
 import { enquiryService } from './api';
 import CloseDialog from './CloseDialog';
+import { Conversation } from './Conversation';
 import { EnquiryStatus, PlantStatus } from './status';
+import { useAnswerWords } from './words';
 import '../fulfilment/fulfilment.css';
 import './enquiries.css';
 
@@ -70,7 +74,6 @@ function PartSection({ enquiry }: Props): ReactNode {
             [t('Contact', '联系人'), joined(details?.contactName, details?.contactPhone)],
             [t('Note', '备注'), details?.note],
             [t('Plants answer by', '回复截止'), enquiry.isOpen && format.dateTime(enquiry.answerByS)],
-            [t('Answers are valid until', '报价有效期至'), enquiry.isOpen && format.dateTime(enquiry.validUntilS)],
           ]}
         />
         {order.route.length > 0 && <RouteTable order={order} />}
@@ -81,24 +84,27 @@ function PartSection({ enquiry }: Props): ReactNode {
 }
 
 function PlantSection({ enquiry, plant }: Props & { plant: AskedPlant }): ReactNode {
-  const t = useT();
-  const format = useFormat();
-  const isBookable = enquiry.isOpen && plant.stage === EnquiryStage.ANSWERED;
+  const queries = useQueryClient();
+  const lineWords = useLineWords();
+  const words = useAnswerWords();
+  const { whole, order } = plant;
+  const answer = enquiry.isOpen && isBookable({ enquiry, plant }) ? whole : undefined;
+  const refresh = (): void => void queries.invalidateQueries({ queryKey: ['enquiry', enquiry.id] });
+
   return (
-    <Section title={plant.plantName} hint={<PlantStatus stage={plant.stage} />}>
+    <Section title={jointName(whole?.plantNames ?? [plant.plantName])} hint={<PlantStatus stage={plant.stage} />}>
       <div className="draft-fields">
-        {isBookable && <AnswerQuote answer={plant.order!} fenPerPiece={plant.fenPerPiece} />}
-        {plant.order && <RouteTable order={plant.order} />}
-        <Facts
-          items={[
-            [
-              t('Fixed price per good piece', '合格品固定单价'),
-              plant.fenPerPiece > 0 && format.money(plant.fenPerPiece),
-            ],
-            [t('One-off cost', '一次性费用'), plant.oneOffFen > 0 && format.money(plant.oneOffFen)],
-            [t('Remark', '说明'), plant.text],
-          ]}
-        />
+        {answer && <AnswerQuote plant={plant} />}
+        <div className="muted">
+          {joined(
+            order && lineWords.making(order),
+            answer && words.leadTime(answer),
+            answer && words.holds(answer),
+            words.awaited([plant]),
+          )}
+        </div>
+        {plant.text && <div>{plant.text}</div>}
+        <Conversation enquiry={enquiry} plant={plant} isBuyer onSent={refresh} />
       </div>
     </Section>
   );

@@ -7,18 +7,11 @@ import { type Translate, useT } from '../i18n';
 import type { Finding } from '../inspect/findings';
 import { useFormat } from '../lib/format';
 import { ProblemAlert } from '../ui/ProblemAlert';
-import { indicationService } from './api';
 import { type Blank, blankOf, faultOf, type ModelFault } from './blank';
+import { indicationQuery, type Lot, rangeText } from './range';
 import './indication.css';
 
 const QUANTITY_MAX = 1_000_000;
-
-interface Lot {
-  material: string;
-  /** Anything but a valid quantity asks for one. */
-  quantity: number;
-  withMaterial?: boolean;
-}
 
 interface Props extends Lot {
   /** The row's STEP file. Nothing is shown without one. */
@@ -63,11 +56,8 @@ function Missing({ reason }: { reason: Reason }): ReactNode {
 function Range({ material, quantity, withMaterial, blank }: Lot & { blank: Blank }): ReactNode {
   const t = useT();
   const format = useFormat();
-  const { size, isRound, massG } = blank;
   const query = useQuery({
-    queryKey: ['indication', material, quantity, withMaterial, size, isRound, `${massG}`],
-    queryFn: ({ signal }) =>
-      indicationService.getIndication({ material, quantity, withMaterial, size, isRound, massG }, { signal }),
+    ...indicationQuery({ material, quantity, withMaterial }, blank),
     placeholderData: keepPreviousData,
   });
 
@@ -77,9 +67,8 @@ function Range({ material, quantity, withMaterial, blank }: Lot & { blank: Blank
   }
   if (found.reason) return <Missing reason={found.reason} />;
 
-  const yuan = (fen: bigint, pieces: number): string => format.number((Number(fen) * pieces) / 100, 2);
   const range = (pieces: number): string =>
-    `¥${yuan(found.lowFenPerPiece, pieces)}–${yuan(found.highFenPerPiece, pieces)}`;
+    rangeText(found.lowFenPerPiece * BigInt(pieces), found.highFenPerPiece * BigInt(pieces), format);
   const pieces = format.number(quantity);
 
   return (

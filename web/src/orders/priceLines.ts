@@ -38,16 +38,6 @@ export function linesOf({ processingFen, setupFen, transportFen, overtimeFen, on
   ].filter(({ fen }) => fen !== 0n);
 }
 
-export function deliveryFenOf(price: Price | undefined): bigint {
-  return price?.supplies?.deliveryFen ?? 0n;
-}
-
-/** The one unit price of answers, quotations and statements. It leaves out the delivery, which parts can share. */
-export function piecePriceFen(price: Price, quantity: number): bigint {
-  const pieces = BigInt(quantity);
-  return (price.totalFen - deliveryFenOf(price) + pieces / 2n) / pieces;
-}
-
 /** The lines as part of a sentence. */
 export function linesText(lines: Line[], t: Translate, format: Format): string {
   return lines.map(({ kind, fen }) => `${lineName(kind, t).toLowerCase()} ${format.money(fen)}`).join(t(', ', '、'));

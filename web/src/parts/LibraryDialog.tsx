@@ -13,12 +13,15 @@ import { useFilter, useParam } from '../lib/useParam';
 import { usePlants } from '../orders/api';
 import { type Draft, emptyDraft, reorderOf } from '../orders/form/draft';
 import { stockText } from '../orders/stock';
+import { repeatOf } from '../purchase/model/repeat';
+import type { RowSeed } from '../purchase/model/row';
 import { FormDialog } from '../ui/FormDialog';
 import { Loaded } from '../ui/Loaded';
 import { Pager } from '../ui/Pager';
 import { SearchBox } from '../ui/SearchBox';
 import { Section } from '../ui/Section';
 import { libraryService } from './api';
+import { LastPriceText } from './LastPriceText';
 import { partName } from './name';
 import { PartDialog } from './PartDialog';
 import { RouteTable } from './RouteTable';
@@ -34,7 +37,7 @@ function withMeasuredTimes({ order, measured }: LibraryPart): Order {
 
 interface CardProps {
   part: LibraryPart;
-  onAdd: (draft: Draft) => void;
+  onAdd: (seed: RowSeed) => void;
   onEdit: (draft: Draft) => void;
 }
 
@@ -42,7 +45,8 @@ function PartCard({ part, onAdd, onEdit }: CardProps): ReactNode {
   const [t, format, names, { plantName }] = [useT(), useFormat(), useCatalogue(), usePlants()];
   const [isRemoving, setRemoving] = useState(false);
   const [order, name] = [part.order!, partName(part.order?.details)];
-  const repeat = (repeated: Order): void => onAdd(reorderOf(repeated));
+  const { lastPrice } = part;
+  const repeat = (repeated: Order): void => onAdd(repeatOf(repeated, !!lastPrice));
   const hint = joined(
     part.isLatest ? '' : t('Earlier revision', '旧版本'),
     names.materialName(order.material),
@@ -55,19 +59,25 @@ function PartCard({ part, onAdd, onEdit }: CardProps): ReactNode {
       <Button type={part.isLatest ? 'primary' : 'default'} onClick={() => repeat(order)}>
         {t('Add to the purchase', '加入采购单')}
       </Button>
-      {part.measured.length > 0 && (
+      {!lastPrice && part.measured.length > 0 && (
         <Button onClick={() => repeat(withMeasuredTimes(part))}>
           {t('Add with measured times', '按实测工时加入')}
         </Button>
       )}
-      <Button onClick={() => onEdit(reorderOf(order))}>{t('Edit', '编辑')}</Button>
+      {!lastPrice && <Button onClick={() => onEdit(reorderOf(order))}>{t('Edit', '编辑')}</Button>}
       <Button onClick={() => setRemoving(true)}>{t('Remove', '删除')}</Button>
     </>
   );
   return (
     <Section title={name} hint={hint} actions={actions}>
       <div className="draft-fields">
-        <RouteTable order={order} measured={part.measured} />
+        {lastPrice ? (
+          <div>
+            <LastPriceText price={lastPrice} />
+          </div>
+        ) : (
+          <RouteTable order={order} measured={part.measured} />
+        )}
         <Files bookingId="parts" files={order.details?.drawings ?? []} />
         {[...part.lots].reverse().map(({ bookingId, plantIds, pieces, finishedAtS }) => {
           const plants = plantIds.map(plantName).join(t(', ', '、'));

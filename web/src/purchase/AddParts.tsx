@@ -1,6 +1,5 @@
 import { Alert, Button } from 'antd';
 import { lazy, type ReactNode, Suspense } from 'react';
-import { TimesSource } from '../gen/millpool/v1/quotation_pb';
 import { useT } from '../i18n';
 import { useParam } from '../lib/useParam';
 import { type Draft, emptyDraft, machineStep } from '../orders/form/draft';
@@ -8,13 +7,16 @@ import { objectionText } from '../orders/form/DrawingFields';
 import { objectionTo } from '../orders/form/uploads';
 import { FileDrop } from '../ui/FileDrop';
 import { useEditor } from './context';
-import { draftAfter, isUntouched, ROWS_MAX } from './model/row';
+import { draftAfter, isUntouched, ROWS_MAX, type RowSeed } from './model/row';
 import { SharedSupplies } from './SharedFields';
 import type { Intake } from './useIntake';
 
 const LibraryDialog = lazy(() => import('../parts/LibraryDialog'));
 
-const EXAMPLE = { material: '6061', length: '150', width: '80', height: '25', quantity: '60' };
+function exampleDraft(): Draft {
+  const part = { material: '6061', length: '150', width: '80', height: '25', quantity: '60' };
+  return { ...emptyDraft(), ...part, steps: [machineStep({ runMin: '7.5' })] };
+}
 
 function LeftOut({ files }: { files: File[] }): ReactNode {
   const t = useT();
@@ -37,8 +39,8 @@ export function AddParts({ intake }: { intake: Intake }): ReactNode {
   const [view, setView] = useParam('view');
   const isFull = editor.rows.length >= ROWS_MAX;
 
-  function add(draft: Draft, timesSource = TimesSource.BUYER): void {
-    const row = editor.add({ draft, timesSource });
+  function add(seed: RowSeed): void {
+    const row = editor.add(seed);
     if (view) setView(undefined);
     requestAnimationFrame(() => document.getElementById(`row-${row?.id}`)?.scrollIntoView({ block: 'nearest' }));
   }
@@ -57,12 +59,13 @@ export function AddParts({ intake }: { intake: Intake }): ReactNode {
       <LeftOut files={intake.leftOut} />
       <div className="row">
         {editor.rows.every(isUntouched) && (
-          <Button onClick={() => add({ ...emptyDraft(), ...EXAMPLE, steps: [machineStep({ runMin: '7.5' })] })}>
-            {t('Try an example', '填入示例')}
-          </Button>
+          <Button onClick={() => add({ draft: exampleDraft() })}>{t('Try an example', '填入示例')}</Button>
         )}
         {!editor.rows.some(isUntouched) && (
-          <Button disabled={isFull} onClick={() => add(draftAfter(editor.rows.at(-1)))}>
+          <Button
+            disabled={isFull}
+            onClick={() => add({ draft: draftAfter(editor.rows.at(-1), editor.alliance.offered) })}
+          >
             {t('Add a part', '添加零件')}
           </Button>
         )}
@@ -72,11 +75,7 @@ export function AddParts({ intake }: { intake: Intake }): ReactNode {
         <Button onClick={() => setView('table')}>{t('Spreadsheet', '表格导入')}</Button>
         <SharedSupplies />
       </div>
-      <Suspense>
-        {view === 'library' && (
-          <LibraryDialog onAdd={(draft) => add(draft, TimesSource.EARLIER_ORDER)} onClose={() => setView(undefined)} />
-        )}
-      </Suspense>
+      <Suspense>{view === 'library' && <LibraryDialog onAdd={add} onClose={() => setView(undefined)} />}</Suspense>
     </div>
   );
 }

@@ -35,18 +35,34 @@ function PlantChoice({ row, plants: { eligible, plantIds, refusal }, onChange }:
   const route = operationsOf(row.draft)
     .map(({ className }) => names.className(className))
     .join(' → ');
-  const describe = ({ hasMadePart, classIds, unlisted }: EligiblePlant): string =>
-    joined(
-      hasMadePart && t('Has made this part', '做过该零件'),
-      ...classIds.map(names.className),
+  const describe = ({ hasMadePart, classIds }: EligiblePlant): string =>
+    joined(hasMadePart && t('Has made this part', '做过该零件'), ...classIds.map(names.className));
+
+  function doubts({ wasSilent, hasDeclined, lackingClassIds, unlisted }: EligiblePlant): string {
+    const lacking = lackingClassIds.map((id) => names.className(id)).join(t(', ', '、'));
+
+    return joined(
+      wasSilent && t('Did not answer last time', '上次未回复'),
+      hasDeclined && t('Has declined this part', '已谢绝该零件'),
+      lacking && t(`Lacks: ${lacking}`, `没有${lacking}`),
       unlisted?.material && t('Does not list this material', '价目表中无此材料'),
     );
+  }
+
+  const isNoteworthy = ({ plantId, wasSilent, hasDeclined }: EligiblePlant): boolean =>
+    wasSilent || hasDeclined || plantIds.includes(plantId);
+  const noted = eligible.filter((plant) => isNoteworthy(plant) && doubts(plant));
 
   return (
     <div role="group" aria-label={name} className="draft-step purchase-question">
       <div>
         <b>{name}</b> {chosen.length > 0 && `→ ${chosen.join(t(', ', '、'))}`}
       </div>
+      {noted.map((plant) => (
+        <div key={plant.plantId} className="import-warning">
+          {plant.name + t(': ', '：') + doubts(plant)}
+        </div>
+      ))}
       {refusal && <Refusal refusal={refusal} />}
       <details className="draft-more" open={!!refusal}>
         <summary>{t('Change the plants', '更换工厂')}</summary>
@@ -60,7 +76,8 @@ function PlantChoice({ row, plants: { eligible, plantIds, refusal }, onChange }:
                 onChange(target.checked ? [...plantIds, plant.plantId] : plantIds.filter((id) => id !== plant.plantId))
               }
             >
-              {plant.name} <span className="muted">{describe(plant)}</span>
+              {plant.name}{' '}
+              <span className="muted">{joined(describe(plant), !noted.includes(plant) && doubts(plant))}</span>
             </Checkbox>
           ))}
           {!readRow(row, editor.alliance, t).hasTimes && (
@@ -68,7 +85,7 @@ function PlantChoice({ row, plants: { eligible, plantIds, refusal }, onChange }:
               checked={row.suggestsRoute}
               onChange={({ target }) => editor.changeRow(row.key, { suggestsRoute: target.checked })}
             >
-              {t(`Only plants that can do these steps: ${route}`, `仅限能完成以下工序的工厂：${route}`)}
+              {t(`Suggest these steps: ${route}`, `建议工序：${route}`)}
             </Checkbox>
           )}
         </div>
@@ -86,7 +103,7 @@ export default function AskDialog({ keys, onClose }: { keys: string[]; onClose: 
   const [sentIds, setSentIds] = useState<number[]>([]);
   const rows = editor.rows.filter(({ key, id }) => keys.includes(key) && !sentIds.includes(id));
   const orders = rows.map((row) => readRow(row, editor.alliance, t).asTyped);
-  const form = useContactForm(orders, editor.get().content.number, editor.hasBookings);
+  const form = useContactForm(orders, editor.get().content.number, editor.hasBookings, editor.get().purchase?.id);
 
   async function ask(asked: { rowId: number; plantIds?: string[] }[], preview: boolean): Promise<AskPlantsResponse> {
     await editor.flush();
@@ -163,8 +180,8 @@ export default function AskDialog({ keys, onClose }: { keys: string[]; onClose: 
       <div className="draft-fields">
         <div className="muted">
           {t(
-            'Each part goes to up to three plants. They see your drawings and contact until their time to answer ends.',
-            '每个零件最多发给三家工厂。工厂仅在回复期限内可查看图纸和联系方式。',
+            'Plants see your drawings and contact until their time to answer ends. If one lacks a step, the pool may ask further plants about it, but none that you exclude.',
+            '工厂仅在回复期限内可查看图纸和联系方式。工厂做不了的工序，系统可能另向其他工厂询价，您排除的企业除外。',
           )}
         </div>
         <Loaded query={preview}>{() => rows.map(choiceFor)}</Loaded>

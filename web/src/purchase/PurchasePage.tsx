@@ -3,15 +3,20 @@ import { useParams } from 'react-router';
 import { useCatalogue, useCatalogueQuery } from '../api/catalogue';
 import { useFulfilmentRules, usePolicy } from '../api/policy';
 import { usePerson } from '../auth/session';
+import { useParam } from '../lib/useParam';
+import type { Draft } from '../orders/form/draft';
 import { NotFound } from '../shell/NotFound';
-import { Loaded } from '../ui/Loaded';
+import { Loaded, Loading } from '../ui/Loaded';
 import { EditorContext } from './context';
 import { type Editor, openEditor } from './model/editor';
+import { useOfferedSupplies } from './offered';
+import { AGAIN_PARAM } from './paths';
 import { PurchaseView } from './PurchaseView';
 
 const EnquiryView = lazy(() => import('../enquiries/EnquiryView'));
 const FromBasket = lazy(() => import('../basket/FromBasket'));
 const QuotationView = lazy(() => import('../quotations/QuotationView'));
+const Repeating = lazy(() => import('./Repeating'));
 
 interface Opened {
   id: string;
@@ -20,9 +25,9 @@ interface Opened {
   serial: number;
 }
 
-function EditedPurchase({ id }: { id: string }): ReactNode {
+function EditedPurchase({ id, offered }: { id: string; offered: Draft['supplies'] }): ReactNode {
   const { companyId, login } = usePerson();
-  const alliance = { materials: useCatalogue().materials, rules: useFulfilmentRules() };
+  const alliance = { materials: useCatalogue().materials, rules: useFulfilmentRules(), offered };
   const open = (): Editor => openEditor(`${companyId}.${login}`, id, alliance);
 
   const [opened, setOpened] = useState<Opened>(() => ({ id, editor: open(), serial: 0 }));
@@ -46,9 +51,14 @@ export default function PurchasePage(): ReactNode {
   const { id = '' } = useParams();
   const policy = usePolicy();
   const catalogue = useCatalogueQuery();
+  const offered = useOfferedSupplies();
+  const [repeatedId] = useParam(AGAIN_PARAM);
 
   if (id.startsWith('Q')) return <QuotationView number={id} />;
   if (id.startsWith('q')) return <EnquiryView />;
   if (!/^(P|new$|basket$)/.test(id)) return <NotFound />;
-  return <Loaded query={policy}>{() => <Loaded query={catalogue}>{() => <EditedPurchase id={id} />}</Loaded>}</Loaded>;
+  if (id === 'new' && repeatedId) return <Repeating bookingId={repeatedId} />;
+
+  const page = offered ? <EditedPurchase id={id} offered={offered} /> : <Loading />;
+  return <Loaded query={policy}>{() => <Loaded query={catalogue}>{() => page}</Loaded>}</Loaded>;
 }

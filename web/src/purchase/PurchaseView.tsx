@@ -11,20 +11,13 @@ import { DialogHost } from '../ui/DialogHost';
 import { Loaded, Loading } from '../ui/Loaded';
 import { Page } from '../ui/Page';
 import { ProblemAlert } from '../ui/ProblemAlert';
-import { AddParts } from './AddParts';
-import { useCancelledRows } from './bookings';
-import { useEditor, usePrices } from './context';
+import { useEditor } from './context';
 import { isSaved } from './model/autosave';
+import { Parts } from './Parts';
 import { PurchaseActions } from './PurchaseActions';
-import { PartRow } from './row/PartRow';
-import { Summary } from './Summary';
-import { useIntake } from './useIntake';
 import './purchase.css';
 
 const TableOrders = lazy(() => import('./table/TableOrders'));
-const PurchaseProgress = lazy(async () => ({
-  default: (await import('../fulfilment/PurchaseProgress')).PurchaseProgress,
-}));
 
 function SaveStatus(): ReactNode {
   const t = useT();
@@ -34,47 +27,6 @@ function SaveStatus(): ReactNode {
   if (!isSaved(state)) return t('Saving…', '正在保存…');
   if (!state.purchase) return t('Files, material and quantity are enough to begin', '有图纸、材料和数量即可开始');
   return joined(state.content.number && state.purchase.id, t('Saved', '已保存'));
-}
-
-function Parts(): ReactNode {
-  const editor = useEditor();
-  const { purchase, problem } = editor.get();
-  const prices = usePrices(purchase);
-  const cancelled = useCancelledRows(purchase);
-  const intake = useIntake();
-  const booked = editor.rows.filter((row) => editor.storedRow(row)?.booking).length;
-  const isComplete = booked > 0 && booked === editor.rows.length;
-
-  return (
-    <div
-      className="stack"
-      onDragOver={(event) => event.dataTransfer.types.includes('Files') && event.preventDefault()}
-      onDrop={(event) => {
-        if (event.dataTransfer.files.length === 0) return;
-        event.preventDefault();
-        void intake.take([...event.dataTransfer.files]);
-      }}
-    >
-      <ProblemAlert problem={problem} style={{ margin: 0 }} />
-      <Suspense>{purchase && booked > 0 && <PurchaseProgress reference={purchase.number || purchase.id} />}</Suspense>
-      <div className="purchase-columns">
-        <div className="stack">
-          {!isComplete && <AddParts intake={intake} />}
-          {editor.rows.map((row, index) => (
-            <PartRow
-              key={row.key}
-              row={row}
-              position={index + 1}
-              prices={prices.data}
-              isCancelled={cancelled.includes(row.id)}
-            />
-          ))}
-          {isComplete && <AddParts intake={intake} />}
-        </div>
-        <Summary prices={prices} cancelledRows={cancelled} />
-      </div>
-    </div>
-  );
 }
 
 export function PurchaseView({ id }: { id: string }): ReactNode {

@@ -1,6 +1,6 @@
 import { useIsFetching, type UseQueryResult } from '@tanstack/react-query';
 import { Button } from 'antd';
-import { lazy, type ReactNode } from 'react';
+import { lazy, type ReactNode, Suspense } from 'react';
 import { Link, useNavigate } from 'react-router';
 import { isTransient, problemOf } from '../api/problem';
 import { useWrite } from '../api/useWrite';
@@ -14,11 +14,12 @@ import { useT } from '../i18n';
 import { nowS } from '../lib/clock';
 import { useFormat } from '../lib/format';
 import { dayOf } from '../orders/form/units';
-import { Terms } from '../orders/Terms';
+import { FoldedTerms } from '../quotations/FoldedTerms';
 import { useOpenDialog } from '../ui/DialogHost';
 import { Facts } from '../ui/Facts';
 import { ProblemAlert } from '../ui/ProblemAlert';
 import { purchaseService } from './api';
+import type { Booked } from './bookings';
 import { useEditor } from './context';
 import { isSaved } from './model/autosave';
 import { readRow } from './model/reading';
@@ -27,6 +28,7 @@ import { NumberAndNote } from './SharedFields';
 
 const AskDialog = lazy(() => import('./AskDialog'));
 const BookDialog = lazy(() => import('../quotations/BookDialog'));
+const IndicatedTotal = lazy(() => import('./IndicatedTotal'));
 
 interface Props {
   prices: UseQueryResult<PricePurchaseResponse>;
@@ -120,8 +122,7 @@ function Total({ prices }: Props): ReactNode {
       </div>
       <Facts
         items={[
-          [t('Parts in this total', '已计入的零件'), `${priced} / ${unbooked.length}`],
-          [t('Confirmed by plants', '工厂已确认'), confirmed],
+          [t('Parts in this total', '已计入的零件'), priced < unbooked.length && `${priced} / ${unbooked.length}`],
           [t('VAT included', '其中税额'), totals.vatFen > 0 && format.money(totals.vatFen)],
           [t('All promised by', '最晚承诺交期'), format.date(totals.promisedByS)],
         ]}
@@ -145,7 +146,7 @@ function Total({ prices }: Props): ReactNode {
 }
 
 /** Where the purchase stands, and its next step. */
-export function Summary({ prices, cancelledRows }: Props & { cancelledRows: number[] }): ReactNode {
+export function Summary({ prices, booked }: Props & { booked: Booked[] }): ReactNode {
   const t = useT();
   const format = useFormat();
   const editor = useEditor();
@@ -153,8 +154,9 @@ export function Summary({ prices, cancelledRows }: Props & { cancelledRows: numb
 
   const title = t('Total', '合计');
   const waiting = rows.filter(({ stage }) => stage === RowStage.ASKED).length;
-  const standing = rows.filter(({ id }) => !cancelledRows.includes(id));
-  const bookedFen = standing.reduce((fen, { booking }) => fen + (booking?.totalFen ?? 0n), 0n);
+  const bookedFen = booked.reduce((fen, { totalFen }) => fen + totalFen, 0n);
+  const isComplete = booked.length > 0 && booked.length === editor.rows.length;
+  const hasModels = editor.rows.some(({ measured }) => measured);
   const quotations = quotationNumbers.map((number) => (
     <div key={number} className="purchase-quotation">
       <Link to={`/purchases/${number}`}>{number}</Link>
@@ -167,6 +169,12 @@ export function Summary({ prices, cancelledRows }: Props & { cancelledRows: numb
       {editor.rows.every(isUntouched) && (
         <div className="muted">{t('Your price and date appear here', '添加零件后，这里显示价格和交期')}</div>
       )}
+      {isComplete && (
+        <div className="purchase-total figure" role="status">
+          {format.money(bookedFen)}
+        </div>
+      )}
+      <Suspense>{hasModels && !isComplete && <IndicatedTotal prices={prices.data} />}</Suspense>
       <AskButton />
       {prices.error && (
         <ProblemAlert problem={problemOf(prices.error)} style={{ margin: 0 }} onRetry={() => void prices.refetch()} />
@@ -175,12 +183,12 @@ export function Summary({ prices, cancelledRows }: Props & { cancelledRows: numb
       <Facts
         items={[
           [t('Parts awaiting an answer', '等待报价的零件'), waiting > 0 && waiting],
-          [t('Booked', '已下单'), bookedFen > 0 && format.money(bookedFen)],
+          [t('Booked', '已下单'), !isComplete && bookedFen > 0 && format.money(bookedFen)],
           [t('Quotations', '报价单'), quotations.length > 0 && quotations],
         ]}
       />
       <NumberAndNote />
-      {prices.data && <Terms terms={prices.data.commercialTerms} />}
+      {prices.data && <FoldedTerms terms={prices.data.commercialTerms} lines={prices.data.lines} />}
     </section>
   );
 }

@@ -11,6 +11,7 @@ import type { Order } from '../gen/millpool/v1/booking_pb';
 import { SiteSchema } from '../gen/millpool/v1/company_pb';
 import { Handover } from '../gen/millpool/v1/fulfilment_terms_pb';
 import { useT } from '../i18n';
+import { load, save } from '../lib/storage';
 import { DETAILS } from '../orders/form/bindings';
 import { type Contact, type Draft, emptyDraft } from '../orders/form/draft';
 import { DraftContext, DraftField } from '../orders/form/Field';
@@ -44,15 +45,35 @@ async function saveForCompany(changes: Partial<Contact>, requestId: string): Pro
   return fulfilmentService.putCompany({ requestId, company: { ...company, sites: [site] } });
 }
 
-/** It starts from what the orders have, or else from the company's contact. */
-export function useContactForm(orders: Order[], number: string, isNumberFixed: boolean): ContactForm {
+/** What was typed and not sent yet. */
+interface Unsent {
+  typed: Partial<Draft>;
+  /** The purchase's number at the time. If it has been edited since, the edit wins. */
+  number: string;
+}
+
+function loadUnsent(key: string, number: string): Partial<Draft> {
+  const unsent = load<Unsent>('sessionStorage', key);
+  if (!unsent) return {};
+
+  return unsent.number === number ? unsent.typed : { ...unsent.typed, reference: number };
+}
+
+/** It starts from what the orders have, or else from the company's contact. Input outlasts a reload, under `purchaseId`. */
+export function useContactForm(
+  orders: Order[],
+  number: string,
+  isNumberFixed: boolean,
+  purchaseId = 'new',
+): ContactForm {
   const t = useT();
   const person = usePerson();
   const company = useCompany().data?.company;
   const mayEdit = useMayEditCompany();
   const saving = useWrite(saveForCompany);
   const grid = useRef<HTMLDivElement>(null);
-  const [typed, setTyped] = useState<Partial<Draft>>({});
+  const storageKey = `unsent-contact.${person.login}.${purchaseId}`;
+  const [typed, setTyped] = useState(() => loadUnsent(storageKey, number));
   const [isTried, setTried] = useState(false);
   const [replacesUsual, setReplacesUsual] = useState(false);
   const site = company?.sites[0];
@@ -73,6 +94,12 @@ export function useContactForm(orders: Order[], number: string, isNumberFixed: b
   const errors = isTried ? Object.fromEntries(missing.map((name) => [name, t('Required', '必填')])) : {};
   const differs = filled.some((name) => site?.[name] && site[name] !== draft[name].trim());
 
+  function change(changes: Partial<Draft>): void {
+    const unsent: Unsent = { typed: { ...typed, ...changes }, number };
+    setTyped(unsent.typed);
+    save('sessionStorage', storageKey, unsent);
+  }
+
   function check(): boolean {
     setTried(true);
     if (missing.length > 0) grid.current?.scrollIntoView({ block: 'center' });
@@ -80,13 +107,14 @@ export function useContactForm(orders: Order[], number: string, isNumberFixed: b
   }
 
   async function keep(): Promise<void> {
+    save('sessionStorage', storageKey, undefined);
     rememberContact(person, draft);
     const kept = filled.filter((name) => replacesUsual || !site?.[name]);
     if (mayEdit && company && kept.length > 0) await saving.run(pick(kept));
   }
 
   const fields = (
-    <DraftContext value={{ draft, change: (changes) => setTyped({ ...typed, ...changes }), missing, errors }}>
+    <DraftContext value={{ draft, change, missing, errors }}>
       <div className="draft-grid" ref={grid}>
         {!isNumberFixed && (
           <DraftField

@@ -30,7 +30,7 @@ function pricingKey({ id, revision, rows }: Purchase): string {
   return [
     [id, revision],
     rows.map(({ stage }) => stage),
-    answers.map((plant) => [plant.stage, plant.fenPerPiece, plant.estimateFen, plant.validUntilS]),
+    answers.map((plant) => [plant.stage, plant.fenPerPiece, plant.estimateFen, plant.validUntilS, plant.leadDays]),
   ].join();
 }
 

@@ -2,9 +2,12 @@ import type { Order } from '../gen/millpool/v1/booking_pb';
 
 export const NEW_PURCHASE = '/purchases/new';
 
-/** The purchase of which an order is a row. */
+/** The purchase of which an order is a row. With the buyer's own line, only the reference can name it. */
 export function purchaseIdOf(order: Order | undefined): string | undefined {
-  return /^(P\d{8}-\d+)\/\d+$/.exec(order?.details?.line ?? '')?.[1];
+  const line = order?.details?.line ?? '';
+  const named = /^(P\d{8}-\d+)\/\d+$/.exec(line) ?? /^(P\d{8}-\d+)$/.exec(line && order!.reference);
+
+  return named?.[1];
 }
 
 /** A new purchase gets its own path while it is being typed, and must keep its focus and its scroll position. */

@@ -9,13 +9,15 @@ import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { Notes } from '../orders/Notes';
 import { Refusal } from '../orders/Refusal';
-import { Terms } from '../orders/Terms';
 import { purchaseService } from '../purchase/api';
 import { useContactForm } from '../purchase/contact';
+import { type Fact, Facts } from '../ui/Facts';
 import { notify } from '../ui/Notice';
 import { ProblemAlert } from '../ui/ProblemAlert';
 import { chosenOf, quotationService, useQuotation } from './api';
 import { BookLine } from './BookLine';
+import { extrasOf } from './extras';
+import { FoldedTerms } from './FoldedTerms';
 import { deliveryAreas, useLineWords } from './line';
 import { PriceChange } from './PriceChange';
 import './quotations.css';
@@ -86,8 +88,10 @@ function Review({
   });
   const current = choices.length > 0 && !query.isFetching && !query.error ? query.data : undefined;
   const offers = current?.lines.flatMap(({ offer }) => offer ?? []) ?? [];
-  const orders = choices.map(({ index }) => lines[index]!.order!);
-  const form = useContactForm(orders, purchase?.number ?? '', !!purchase?.rows.some(({ booking }) => booking));
+  const chosen = choices.map(({ index }) => lines[index]!);
+  const orders = chosen.map(({ order }) => order!);
+  const hasBookings = !!purchase?.rows.some(({ booking }) => booking);
+  const form = useContactForm(orders, purchase?.number ?? '', hasBookings, purchase?.id ?? number);
   const write = useWrite<void, BookQuotationResponse>(
     send,
     ({ reason }) => reason === 'REVISION_MISMATCH' && void query.refetch(),
@@ -121,6 +125,8 @@ function Review({
   }
 
   const total = format.money(current?.totals?.totalFen ?? 0);
+  const prices = current?.lines.map((line) => line.current?.price) ?? [];
+  const extras = extrasOf(prices, t).map(({ name, fen }): Fact => [name, format.money(fen)]);
   const footer = (
     <div className="row row-end">
       <PriceChange lines={current?.lines ?? []} />
@@ -168,7 +174,8 @@ function Review({
               />
             ),
         )}
-        <Terms terms={query.data?.commercialTerms} />
+        {extras.length > 0 && <Facts items={extras} />}
+        <FoldedTerms terms={query.data?.commercialTerms} lines={chosen} isOpen={query.data?.termsChanged} />
       </div>
     </Modal>
   );

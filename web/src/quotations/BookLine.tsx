@@ -8,7 +8,7 @@ import { Refusal } from '../orders/Refusal';
 import { promiseName } from '../orders/supplies';
 import { Pill } from '../ui/Pill';
 import { chosenOf } from './api';
-import { Included, LineNotes, QuotedPlants, useLineWords } from './line';
+import { Included, LineNotes, PartsAmount, QuotedPlants, useLineWords } from './line';
 import { PriceChange } from './PriceChange';
 
 function Current({ order, repriced }: { order: Order; repriced: RepricedLine }): ReactNode {
@@ -32,15 +32,12 @@ function Current({ order, repriced }: { order: Order; repriced: RepricedLine }):
   return (
     <div>
       <div className="row">
-        <strong className="figure">{format.money(current.price.totalFen)}</strong>
-        {before(({ price }) => format.money(price!.totalFen))}
-        <PriceChange lines={[repriced]} />
+        <PartsAmount tier={current} />
+        {current.price.totalFen !== quoted?.price?.totalFen && <PriceChange lines={[repriced]} />}
       </div>
       <div className="row">
         {promiseName(order.supplies?.delivery, t)} {format.dateTime(current.promisedByS)}
         {before(({ promisedByS }) => format.date(promisedByS))}
-      </div>
-      <div className="row">
         <QuotedPlants plants={current.plants} />
         {before(({ plants }) => plants.map(({ name }) => name).join(t(', ', '、')))}
       </div>
@@ -82,15 +79,17 @@ export function BookLine({ line, quantity, repriced, onChange }: Props): ReactNo
       </Checkbox>
       {quantity > 0 && (
         <>
-          <Radio.Group
-            aria-label={t('Pieces to buy', '采购数量')}
-            value={quantity}
-            options={line.prices.map((tier) => ({
-              value: tier.quantity,
-              label: `${format.number(tier.quantity)} ${t('pcs', '件')}`,
-            }))}
-            onChange={({ target }) => onChange(target.value as number)}
-          />
+          {line.prices.length > 1 && (
+            <Radio.Group
+              aria-label={t('Pieces to buy', '采购数量')}
+              value={quantity}
+              options={line.prices.map((tier) => ({
+                value: tier.quantity,
+                label: `${format.number(tier.quantity)} ${t('pcs', '件')}`,
+              }))}
+              onChange={({ target }) => onChange(target.value as number)}
+            />
+          )}
           {repriced && <Current order={line.order!} repriced={repriced} />}
           <LineNotes tier={repriced?.current} />
         </>

@@ -9,7 +9,7 @@ import { useT } from '../i18n';
 import { nowS } from '../lib/clock';
 import { useFormat } from '../lib/format';
 import { useParam } from '../lib/useParam';
-import { reorderOf, untimed } from '../orders/form/draft';
+import { repeatOf } from '../purchase/model/repeat';
 import { comparedOf, type RowSeed, withoutReference } from '../purchase/model/row';
 import { openDraftOf } from '../purchase/model/stored';
 import { useStartPurchase } from '../purchase/start';
@@ -102,12 +102,14 @@ function CopyButton({ quotation }: { quotation: Quotation }): ReactNode {
 
   function rowOf(line: PricedLine): RowSeed {
     const order = line.order!;
-    const draft = isRepeat || order.dueS < nowS() ? reorderOf(order) : openDraftOf(order);
     const isFixed = line.confirmedUntilS > 0n;
+    const isAsQuoted = !isRepeat && !isFixed && order.dueS >= nowS();
+    const seed = isAsQuoted ? { draft: openDraftOf(order) } : repeatOf(order, isFixed);
     const quantities = line.prices.map(({ quantity }) => quantity);
+
     return {
-      draft: withoutReference({ ...(isFixed ? untimed(draft) : draft), reference: order.reference }),
-      suggestsRoute: isFixed,
+      ...seed,
+      draft: withoutReference({ ...seed.draft!, reference: order.reference }),
       compared: comparedOf(quantities, order.quantity),
       objective,
     };

@@ -1,5 +1,4 @@
 import type { ReactNode } from 'react';
-import { useFulfilmentRules } from '../api/policy';
 import { inCapitals } from '../billing/money';
 import { type PricedBasket, type PricedLine, type Quotation, TimesSource } from '../gen/millpool/v1/quotation_pb';
 import { useT } from '../i18n';
@@ -7,35 +6,58 @@ import { useServerText } from '../i18n/server';
 import { useFormat } from '../lib/format';
 import { joined } from '../lib/text';
 import { dayOf } from '../orders/form/units';
-import { deliveryFenOf, piecePriceFen } from '../orders/priceLines';
 import { Refusal } from '../orders/Refusal';
-import { lineTerms, termFacts } from '../orders/termFacts';
+import { priceParts, unitPriceFen } from '../orders/unitPrice';
 import { PlainTable } from '../ui/PlainTable';
 import { sheetFact as fact } from '../ui/SheetFact';
 import { chosenOf } from './api';
+import { extrasOf } from './extras';
 import { deliveryAreas, Included, QuotedPlants, useLineWords } from './line';
 import { sourceText } from './source';
+import { useLineTerms } from './terms';
 
 const day = (seconds: bigint): string => dayOf(Number(seconds)) || '–';
 
-/** Whether a plant stands by a line's price, and the minutes on which it rests. */
+/** Whether a plant stands by a line's price. The minutes are shown only if they are the buyer's. */
 function Basis({ line: { order, timesSource, confirmedUntilS } }: { line: PricedLine }): ReactNode {
   const t = useT();
   const words = useLineWords();
   const format = useFormat();
-  const until = `${day(confirmedUntilS)} ${format.time(confirmedUntilS)}`;
-  const open =
-    timesSource === TimesSource.PLANT
-      ? t('Charged by time; the price is not held', '按工时结算，价格未锁定')
-      : t('Not confirmed by a plant', '未经工厂确认');
+
+  if (confirmedUntilS) {
+    const until = `${day(confirmedUntilS)} ${format.time(confirmedUntilS)}`;
+    return <b>{t(`Confirmed: fixed price until ${until}`, `工厂已确认：固定价，有效至 ${until}`)}</b>;
+  }
+  if (timesSource === TimesSource.PLANT)
+    return <b>{t('Charged by time; the price is not held', '按工时结算，价格未锁定')}</b>;
 
   return (
-    <div>
-      <b>
-        {confirmedUntilS ? t(`Confirmed: fixed price until ${until}`, `工厂已确认：固定价，有效至 ${until}`) : open}
-      </b>
+    <>
+      <b>{t('Not confirmed by a plant', '未经工厂确认')}</b>
       {` · ${sourceText(timesSource, t)}${t(': ', '：')}${words.times(order!)}`}
-    </div>
+    </>
+  );
+}
+
+/** Freight, one-off costs and overtime, in the column of the amounts. */
+function Extras({ lines }: { lines: PricedLine[] }): ReactNode {
+  const t = useT();
+  const format = useFormat();
+  const prices = lines.map((line) => chosenOf(line).price);
+
+  return (
+    <tbody>
+      {extrasOf(prices, t).map(({ name, fen }) => (
+        <tr key={name}>
+          <td className="extra position" />
+          <td colSpan={3}>
+            <b>{name}</b>
+          </td>
+          <td className="number">{format.money(fen)}</td>
+          <td />
+        </tr>
+      ))}
+    </tbody>
   );
 }
 
@@ -53,8 +75,8 @@ function Part({ line, position }: { line: PricedLine; position: number }): React
           <b>{words.name(order)}</b>
         </td>
         <td className="number">{format.number(quantity)}</td>
-        <td className="number">{price ? format.money(piecePriceFen(price, quantity)) : '–'}</td>
-        <td className="number">{price ? format.money(price.totalFen - deliveryFenOf(price)) : '–'}</td>
+        <td className="number">{price ? format.money(unitPriceFen(price, quantity)) : '–'}</td>
+        <td className="number">{price ? format.money(priceParts(price).partsFen) : '–'}</td>
         <td className="number">{day(promisedByS)}</td>
       </tr>
       <tr>
@@ -62,7 +84,7 @@ function Part({ line, position }: { line: PricedLine; position: number }): React
           <div>{words.specification(order)}</div>
           {order.details?.note && <div>{joined(...order.details.note.split('\n'))}</div>}
           <Basis line={line} />
-          <Included order={order} tier={chosenOf(line)} hasDeliveryLine />
+          <Included order={order} tier={chosenOf(line)} />
           {refusal ? <Refusal refusal={refusal} /> : <QuotedPlants plants={plants} />}
         </td>
       </tr>
@@ -84,7 +106,7 @@ function Tiers({ lines }: { lines: PricedLine[] }): ReactNode {
           <div>
             {format.number(tier.quantity)} {t('pcs', '件')}
           </div>
-          <b>{tier.price ? format.money(piecePriceFen(tier.price, tier.quantity)) : t('No price', '无法报价')}</b>
+          <b>{tier.price ? format.money(unitPriceFen(tier.price, tier.quantity)) : t('No price', '无法报价')}</b>
           <div className="small-print extra">{day(tier.promisedByS)}</div>
         </>
       ),
@@ -101,15 +123,13 @@ function Tiers({ lines }: { lines: PricedLine[] }): ReactNode {
   );
 }
 
-function Totals({ basket: { lines, totals, commercialTerms } }: { basket: PricedBasket }): ReactNode {
+function Totals({ basket: { totals, commercialTerms } }: { basket: PricedBasket }): ReactNode {
   const [t, format] = [useT(), useFormat()];
   const { netFen, vatFen, totalFen, refusedLines } = totals!;
   const rate = `${format.number((commercialTerms?.vatBp ?? 0) / 100, 2)}%`;
-  const deliveryFen = lines.reduce((sum, line) => sum + deliveryFenOf(chosenOf(line).price), 0n);
 
   return (
     <dl>
-      {deliveryFen > 0n && fact(t('Delivery, with VAT', '送货费（含税）'), format.money(deliveryFen), true)}
       {fact(t('Before VAT', '不含税金额'), format.money(netFen))}
       {fact(t(`VAT (${rate})`, `税额（${rate}）`), format.money(vatFen))}
       {fact(t('Total with VAT', '价税合计'), <b>{format.money(totalFen)}</b>)}
@@ -141,23 +161,11 @@ export function Sheet({ quotation }: { quotation: Quotation }): ReactNode {
   } = quotation;
   const [parts, until, blank] = [t('Parts', '报价明细'), day(quotation.keptUntilS), <div className="job-box" />];
   const server = useServerText();
-  const rules = useFulfilmentRules();
-  const terms = termFacts(basket.commercialTerms, t, format);
-  if (rules?.fairOutcomes) terms.push(lineTerms(t));
+  const terms = useLineTerms(basket.commercialTerms, basket.lines);
 
   const areas = deliveryAreas(basket.lines.map(chosenOf));
   const conditions = [
     t('Amounts are in CNY. Unit prices are rounded.', '金额以人民币计。单价经四舍五入，以金额为准。'),
-    basket.lines.some(({ confirmedUntilS }) => confirmedUntilS) &&
-      t(
-        'A confirmed price holds until the date shown, and is charged for good pieces.',
-        '工厂已确认的价格在注明日期前有效，按合格件数结算。',
-      ),
-    basket.lines.some(({ confirmedUntilS }) => !confirmedUntilS) &&
-      t(
-        'An unconfirmed amount assumes the minutes shown. The time used is charged, up to that amount. The plant may propose other times and a higher price, which you can refuse.',
-        '未确认的金额按所列工时计算，按实际工时结算且不超过该金额。工厂接单前可能提出调整工时和价格，您可以拒绝。',
-      ),
     t(
       `This quotation is kept until ${until}, and reserves no machine time. Any change in a price or a date is shown before you book.`,
       `本单保留至 ${until}，不占用产能。价格或交期如有变动，下单前将先行提示。`,
@@ -227,6 +235,7 @@ export function Sheet({ quotation }: { quotation: Quotation }): ReactNode {
           {basket.lines.map((line, index) => (
             <Part key={index} line={line} position={index + 1} />
           ))}
+          <Extras lines={basket.lines} />
         </table>
       </div>
       <Totals basket={basket} />

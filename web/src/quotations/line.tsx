@@ -11,6 +11,7 @@ import { Notes, PLANT_NOTES } from '../orders/Notes';
 import { lineName, linesOf } from '../orders/priceLines';
 import { stockText } from '../orders/stock';
 import { scopeOf } from '../orders/supplies';
+import { priceParts, unitPriceFen } from '../orders/unitPrice';
 import { partName } from '../parts/name';
 import { PlantLink } from '../profile/PlantLink';
 import { purchaseIdOf } from '../purchase/paths';
@@ -59,41 +60,40 @@ export function useLineWords(): Record<'name' | 'making' | 'specification' | 'ti
   };
 }
 
-/** What a price consists of, and what it leaves out. */
+/** The pieces at the one unit price. */
+export function PartsAmount({ tier: { price, quantity } }: { tier: QuantityPrice }): ReactNode {
+  const format = useFormat();
+  if (!price) return null;
+
+  return (
+    <span className="figure">
+      {format.number(quantity)} × {format.money(unitPriceFen(price, quantity))} ={' '}
+      <strong>{format.money(priceParts(price).partsFen)}</strong>
+    </span>
+  );
+}
+
+const IN_UNIT_PRICE = [LineKind.MACHINING, LineKind.SETUP, LineKind.MATERIAL, LineKind.OUTSIDE_STEP];
+
+/** What a part's amount consists of, and what is left to the buyer. */
 export function Included({
   order,
   tier: { price, firstArticleFen },
-  hasDeliveryLine = false,
 }: {
   order: Order;
   tier: QuantityPrice;
-  /** The page states the delivery apart from the parts. */
-  hasDeliveryLine?: boolean;
 }): ReactNode {
   const t = useT();
   const format = useFormat();
   if (!price) return null;
 
   const all = linesOf({ ...price, setupFen: price.setupFen - firstArticleFen });
-  const lines = all.filter(({ kind }) => !hasDeliveryLine || kind !== LineKind.DELIVERY);
+  const lines = all.filter(({ kind }) => IN_UNIT_PRICE.includes(kind));
   const parts = lines.map(({ kind, fen }) => `${lineName(kind, t)}\u00a0${format.money(fen)}`);
   if (firstArticleFen > 0n) parts.push(`${t('First article', '首件确认费')}\u00a0${format.money(firstArticleFen)}`);
 
   const left = scopeOf(order, t).excluded.join(t(', ', '、'));
-  return (
-    <>
-      <div>{joined(...parts)}</div>
-      <div>
-        {order.supplies?.material &&
-          t('The plant supplies the material, so you send nothing. ', '包工包料，无需发料。')}
-        {order.supplies?.delivery &&
-          !hasDeliveryLine &&
-          !price.supplies?.deliveryFen &&
-          t('Delivery costs nothing extra. ', '不另收送货费。')}
-        {left && t(`Not included: ${left}.`, `不含${left}。`)}
-      </div>
-    </>
-  );
+  return <div>{joined(...parts, left && t(`Not included: ${left}`, `不含${left}`))}</div>;
 }
 
 export function QuotedPlants({ plants }: { plants: QuotedPlant[] }): ReactNode {

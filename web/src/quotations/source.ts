@@ -3,8 +3,6 @@ import type { Translate } from '../i18n';
 
 export function sourceText(source: TimesSource, t: Translate): string {
   switch (source) {
-    case TimesSource.PLANT:
-      return t('Times from the plant', '工时由工厂核定');
     case TimesSource.EARLIER_ORDER:
       return t('Times from an earlier order', '工时沿用以往订单');
     case TimesSource.NC_PROGRAM:

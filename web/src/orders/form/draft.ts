@@ -179,11 +179,3 @@ export function reorderOf(order: Order, preferredPlantIds = order.options?.prefe
     exact: {},
   };
 }
-
-/** For a repeat of a fixed price, which does not follow from its minutes: plants must be asked again. */
-export function untimed(draft: Draft): Draft {
-  const steps = draft.steps.map((step) =>
-    step.kind === 'machine' ? { ...step, runMin: '', lotMin: '', program: undefined } : step,
-  );
-  return { ...draft, steps };
-}

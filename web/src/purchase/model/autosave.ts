@@ -7,7 +7,7 @@ import { Store } from '../../lib/store';
 import { purchaseService } from '../api';
 import { isSame, merge } from './merge';
 import type { Alliance } from './reading';
-import { type Content, newRow, type Row } from './row';
+import { type Content, draftAfter, newRow, type Row } from './row';
 import { contentOf, storedRowOf } from './stored';
 
 const TYPING_MS = 500;
@@ -38,8 +38,8 @@ function storageKey(owner: string, slot: string): string {
   return `purchase.v1.${owner}.${slot}`;
 }
 
-function blankEdits(): Edits {
-  const content = { number: '', note: '', rows: [newRow(1)] };
+function blankEdits({ offered }: Alliance): Edits {
+  const content = { number: '', note: '', rows: [newRow(1, { draft: draftAfter(undefined, offered) })] };
   return { requestId: newRequestId(), base: content, content };
 }
 
@@ -64,7 +64,7 @@ export class Autosave extends Store<SaveState> {
     private slot: string,
     public alliance: Alliance,
   ) {
-    super(load<Edits>('localStorage', storageKey(owner, slot)) ?? blankEdits());
+    super(load<Edits>('localStorage', storageKey(owner, slot)) ?? blankEdits(alliance));
     if (!slot.startsWith('P')) this.saveAfter(TYPING_MS);
   }
 

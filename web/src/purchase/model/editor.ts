@@ -61,7 +61,7 @@ export class Editor extends Autosave {
   addFiles(files: File[], given: Partial<Draft> = {}): File[] {
     return groupByPart(files).flatMap((group) => {
       const { name } = group[0]!;
-      const row = this.rowFor(name) ?? this.add({ draft: draftAfter(this.rows.at(-1)) });
+      const row = this.rowFor(name) ?? this.add({ draft: draftAfter(this.rows.at(-1), this.alliance.offered) });
       if (!row) return group;
 
       this.changeDraft(row.key, { ...given, part: row.draft.part || [...stemOf(name)].slice(0, NAME_MAX).join('') });

@@ -1,16 +1,19 @@
 import { create } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
-import { EnquiryStage } from '../../gen/millpool/v1/parts_pb';
-import { type PurchaseRow, PurchaseRowSchema, PurchaseSchema } from '../../gen/millpool/v1/purchase_pb';
+import { OrderSchema } from '../../gen/millpool/v1/booking_pb';
+import { FulfilmentRulesSchema } from '../../gen/millpool/v1/fulfilment_terms_pb';
+import { type PurchaseRow, PurchaseSchema } from '../../gen/millpool/v1/purchase_pb';
 import { TimesSource } from '../../gen/millpool/v1/quotation_pb';
 import { type Draft, emptyDraft, machineStep } from '../../orders/form/draft';
+import { purchaseIdOf } from '../paths';
 import { groupByPart } from './files';
 import { merge } from './merge';
-import { copyOf } from './repeat';
+import { repeatOf } from './repeat';
 import { newRow, type Row, withDraft } from './row';
 import { contentOf, storedRowOf } from './stored';
 
 const ALLIANCE = { materials: [], rules: undefined };
+const RULES = create(FulfilmentRulesSchema, { enabled: true, fairOutcomes: true });
 const row = (id: number, draft: Partial<Draft> = {}) => newRow(id, { draft: { ...emptyDraft(), ...draft } });
 const content = (...rows: Row[]) => ({ number: '', note: '', rows });
 const reread = (stored: PurchaseRow) => contentOf(create(PurchaseSchema, { rows: [stored] })).rows[0];
@@ -82,16 +85,39 @@ test('a program’s time becomes the buyer’s when it is typed over', () => {
   expect(withDraft(read, { steps: [{ ...step, runMin: '1' }] }).timesSource).toBe(TimesSource.BUYER);
 });
 
-test.each([
-  [5000n, ''],
-  [0n, '8'],
-])('a row booked at a fixed price of %s fen is bought again with the minutes "%s"', (fenPerPiece, runMin) => {
-  const order = { quantity: 20, route: [{ runSPerPiece: 480 }] };
-  const stored = create(PurchaseRowSchema, {
-    booking: {},
-    enquiries: [{ plants: [{ stage: EnquiryStage.BOOKED, fenPerPiece, order }] }],
-  });
-  const booked = row(1, { quantity: '20', steps: [machineStep({ runMin: '1', lotMin: '5' })] });
+const BOOKED = create(OrderSchema, {
+  quantity: 20,
+  route: [{ className: 'mill', runSPerPiece: 480 }],
+  details: { note: '去毛刺', contactPhone: '023', drawings: [{ name: 'a.step', sha256: 'a' }] },
+  options: { firstArticle: true, preferredPlantIds: ['jialing'], answer: { plantId: 'jialing' } },
+  supplies: { material: true, delivery: true },
+});
 
-  expect(copyOf(booked, stored).draft).toMatchObject({ quantity: '20', steps: [{ runMin, lotMin: '' }] });
+test('a part that a plant priced is bought again with the same work, and no route or plant', () => {
+  const repeated = newRow(1, repeatOf(BOOKED, true));
+
+  expect(repeated.measured).toBe('a');
+  expect(storedRowOf(repeated, { materials: [], rules: RULES }).order).toMatchObject({
+    quantity: 20,
+    route: [],
+    details: { note: '去毛刺', contactPhone: '023', drawings: [{ sha256: 'a' }] },
+    options: { firstArticle: true, preferredPlantIds: [] },
+    supplies: { material: true, delivery: true },
+  });
+});
+
+test('any other part is bought again with its minutes', () => {
+  expect(repeatOf(BOOKED, false)).toMatchObject({
+    draft: { steps: [{ runMin: '8' }], options: { preferredPlantIds: ['jialing'] } },
+    timesSource: TimesSource.EARLIER_ORDER,
+  });
+});
+
+test.each([
+  ['P20270104-001/2', 'PO-1', 'P20270104-001'],
+  ['10', 'P20270104-001', 'P20270104-001'],
+  ['', 'P20270104-001', undefined],
+  ['10', 'PO-1', undefined],
+])('an order with the line "%s" and the reference "%s" belongs to %s', (line, reference, id) => {
+  expect(purchaseIdOf(create(OrderSchema, { reference, details: { line } }))).toBe(id);
 });

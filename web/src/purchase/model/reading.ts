@@ -15,6 +15,8 @@ import { operationsOf, type Row } from './row';
 export interface Alliance {
   materials: CatalogueEntry[];
   rules: FulfilmentRules | undefined;
+  /** The supplies that a purchase starts with. */
+  offered?: Draft['supplies'];
 }
 
 export interface RowReading extends Reading {

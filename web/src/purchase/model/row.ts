@@ -69,8 +69,8 @@ export function isUntouched({ draft, requirements }: Row): boolean {
 }
 
 /** A further part. Those of one purchase mostly share their date and supplies. */
-export function draftAfter(last: Row | undefined): Draft {
-  if (!last) return emptyDraft();
+export function draftAfter(last: Row | undefined, offered: Draft['supplies'] = {}): Draft {
+  if (!last) return { ...emptyDraft(), supplies: offered };
 
   const { due, supplies, options } = last.draft;
   return { ...emptyDraft(), due, supplies, options: { handover: options.handover } };

@@ -2,7 +2,6 @@
 
 import { create, fromJsonString, toJsonString } from '@bufbuild/protobuf';
 import { Objective, OptionSchema, type Order, OrderSchema } from '../../gen/millpool/v1/booking_pb';
-import { type AskedPlant, EnquiryStage } from '../../gen/millpool/v1/parts_pb';
 import { type Purchase, type PurchaseRow, PurchaseRowSchema } from '../../gen/millpool/v1/purchase_pb';
 import { TimesSource } from '../../gen/millpool/v1/quotation_pb';
 import { translators } from '../../i18n';
@@ -100,8 +99,4 @@ export function storedRowOf(row: Row, alliance: Alliance, before?: PurchaseRow):
     chosenPlantId: plantId,
     form: JSON.stringify(form),
   });
-}
-
-export function bookedAnswerOf(row: PurchaseRow | undefined): AskedPlant | undefined {
-  return row?.enquiries.flatMap(({ plants }) => plants).find(({ stage }) => stage === EnquiryStage.BOOKED);
 }

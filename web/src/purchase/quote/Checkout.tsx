@@ -37,7 +37,7 @@ function Failure({ problem }: { problem: Problem }): ReactNode {
         type="warning"
         showIcon
         title={title}
-        description={<Link to="/orders">{t('See your orders', '查看我的订单')}</Link>}
+        description={<Link to="/purchases">{t('See your orders', '查看订单')}</Link>}
       />
     );
   }
@@ -71,7 +71,7 @@ export default function Checkout({ row, isOnly, order, chosen, quote, onClose }:
   const [t, format, server, names] = [useT(), useFormat(), useServerText(), useCatalogue()];
   const navigate = useNavigate();
   const editor = useEditor();
-  const form = useContactForm([order], editor.get().content.number, editor.hasBookings);
+  const form = useContactForm([order], editor.get().content.number, editor.hasBookings, editor.get().purchase?.id);
   const [option, setOption] = useState(chosen);
   const [replaced, setReplaced] = useState<Option>();
   const [holdS, setHoldS] = useState(3600);

@@ -6,8 +6,8 @@ import { confidenceText } from '../../learning/confidence';
 import { useFormat } from '../../lib/format';
 import { PlantLinks } from '../../orders/PlantLinks';
 import { PriceFacts } from '../../orders/PriceFacts';
-import { piecePriceFen } from '../../orders/priceLines';
 import { promiseName } from '../../orders/supplies';
+import { unitPriceFen } from '../../orders/unitPrice';
 import { OvertimeNote } from '../../overtime/OvertimeNote';
 import { Pill, type Tone } from '../../ui/Pill';
 import { objectiveName, winsOf } from './objectives';
@@ -70,7 +70,7 @@ export function OptionCard({
         <div>
           <div className="price figure">{format.money(total)}</div>
           <div className="muted">
-            {format.money(piecePriceFen(option.price!, quantity))} {t('each', '/ 件')}
+            {format.money(unitPriceFen(option.price!, quantity))} {t('each', '/ 件')}
           </div>
         </div>
         <div>

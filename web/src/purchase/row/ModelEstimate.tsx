@@ -18,6 +18,7 @@ interface Props {
   row: Row;
   file: DraftDrawing;
   reading: RowReading;
+  /** It has a price, or had one. */
   isPriced: boolean;
 }
 

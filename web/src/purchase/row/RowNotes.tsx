@@ -1,38 +1,45 @@
 import { Alert, Button } from 'antd';
-import { lazy, type ReactNode } from 'react';
+import type { ReactNode } from 'react';
 import { useT } from '../../i18n';
 import { isModel } from '../../inspect/files';
 import { useFormat } from '../../lib/format';
-import { useOpenDialog } from '../../ui/DialogHost';
+import { LastPriceText } from '../../parts/LastPriceText';
 import { useEditor } from '../context';
 import { readRow } from '../model/reading';
 import type { Row } from '../model/row';
+import { AskAgain } from './AskAgain';
 
-const AskDialog = lazy(() => import('../AskDialog'));
-
-function Note({ text, children }: { text: string; children?: ReactNode }): ReactNode {
+function Note({ text, children }: { text: ReactNode; children?: ReactNode }): ReactNode {
   return <Alert role="note" type="warning" title={text} description={children} />;
 }
 
-function Expired({ row }: { row: Row }): ReactNode {
+/** Why a row that had a price has none now, and the way to get it back. */
+function LostPrice({ row }: { row: Row }): ReactNode {
   const t = useT();
   const format = useFormat();
   const editor = useEditor();
-  const open = useOpenDialog();
-  const expiredAtS = editor.storedRow(row)?.answerExpiredAtS;
-  if (!expiredAtS) return null;
+  const { answerExpiredAtS, hasOutdatedEnquiry, lastPrice } = editor.storedRow(row) ?? {};
+  const isRepeat = !!lastPrice && !readRow(row, editor.alliance, t).hasTimes;
 
-  const time = format.dateTime(expiredAtS);
-  const { isAskable } = readRow(row, editor.alliance, t);
+  function reason(): ReactNode {
+    if (isRepeat) return <LastPriceText price={lastPrice} />;
+    if (hasOutdatedEnquiry)
+      return t(
+        'The enquiry does not cover this change. Undo it to get the answers back, or ask again.',
+        '改动超出了原询价的范围。改回原样即可恢复报价，也可以重新询价。',
+      );
+
+    const time = answerExpiredAtS && format.dateTime(answerExpiredAtS);
+    return time ? t(`The last answer expired on ${time}.`, `工厂的报价已于 ${time} 过期。`) : undefined;
+  }
+
+  const text = reason();
   return (
-    <Note text={t(`The last answer expired on ${time}.`, `工厂的报价已于 ${time} 过期。`)}>
-      <div className="row">
-        <Button disabled={!isAskable} onClick={() => open((close) => <AskDialog keys={[row.key]} onClose={close} />)}>
-          {t('Ask again', '重新询价')}
-        </Button>
-        {!isAskable && t('First correct the fields above.', '请先更正上方的内容。')}
-      </div>
-    </Note>
+    text && (
+      <Note text={text}>
+        <AskAgain row={row} isRepeat={isRepeat} />
+      </Note>
+    )
   );
 }
 
@@ -45,7 +52,7 @@ export default function RowNotes({ row }: { row: Row }): ReactNode {
 
   return (
     <>
-      <Expired row={row} />
+      <LostPrice row={row} />
       {namesake && (
         <Note
           text={t(
@@ -63,14 +70,6 @@ export default function RowNotes({ row }: { row: Row }): ReactNode {
           text={t(
             `This row is priced as one part, from ${first.name}. If ${second.name} is another part, give it its own row.`,
             `本行只按 ${first.name} 一个零件计价。如果 ${second.name} 是另一个零件，请单独添加。`,
-          )}
-        />
-      )}
-      {editor.storedRow(row)?.hasOutdatedEnquiry && (
-        <Note
-          text={t(
-            'The part or its quantity has changed since you asked. Undo the change to get the enquiry and its answers back, or ask again.',
-            '询价后零件或数量有改动，原询价和报价不再适用。改回原样即可恢复，也可以重新询价。',
           )}
         />
       )}

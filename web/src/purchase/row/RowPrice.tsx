@@ -5,7 +5,7 @@ import { useFormat } from '../../lib/format';
 import { Refusal } from '../../orders/Refusal';
 import { promiseName } from '../../orders/supplies';
 import { chosenOf } from '../../quotations/api';
-import { Included, LineNotes, QuotedPlants } from '../../quotations/line';
+import { Included, LineNotes, PartsAmount, QuotedPlants } from '../../quotations/line';
 import { useRowEditor } from '../context';
 import { readRow } from '../model/reading';
 import { comparedOf, type Row } from '../model/row';
@@ -19,7 +19,8 @@ export default function RowPrice({ row, line }: { row: Row; line: PricedLine }):
   const { asTyped, quantities } = readRow(row, editor.alliance, t);
   const all = [asTyped.quantity, ...quantities].sort((a, b) => a - b);
   const chosen = chosenOf(line);
-  const cardsHaveNotes = !editor.isSent(row) && (!row.option || editor.rows.length === 1);
+  const isSent = editor.isSent(row);
+  const cardsHaveNotes = !isSent && (!row.option || editor.rows.length === 1);
 
   function choose(quantity: number): void {
     editor.changeDraft(row.key, { quantity: `${quantity}` });
@@ -44,11 +45,11 @@ export default function RowPrice({ row, line }: { row: Row; line: PricedLine }):
         </div>
       )}
       {chosen.refusal && <Refusal refusal={chosen.refusal} />}
-      {chosen.price && (
+      {chosen.price && !isSent && (
         <div className="row-price">
           <div className="row">
             {t('In this purchase', '计入本单')}
-            <strong className="figure">{format.money(chosen.price.totalFen)}</strong>
+            <PartsAmount tier={chosen} />
             <span>
               {promiseName(asTyped.supplies?.delivery, t)} {format.dateTime(chosen.promisedByS)}
             </span>
@@ -56,13 +57,12 @@ export default function RowPrice({ row, line }: { row: Row; line: PricedLine }):
           <div className="small-print">
             <Included order={line.order!} tier={chosen} />
             <QuotedPlants plants={chosen.plants} />
-            {!editor.isSent(row) &&
-              asTyped.supplies?.delivery &&
-              t(
-                'Lots that travel together share a delivery and its date, so this can differ from the options.',
-                '合并送货只收一次送货费并同日到货，因此可能与单个方案的价格和日期不同。',
-              )}
           </div>
+        </div>
+      )}
+      {chosen.price && isSent && (
+        <div className="small-print">
+          <Included order={line.order!} tier={chosen} />
         </div>
       )}
       {!cardsHaveNotes && <LineNotes tier={chosen} />}

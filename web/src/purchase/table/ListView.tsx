@@ -91,7 +91,7 @@ export function ListView({ listId, onBack }: { listId: string; onBack(): void })
         {rows.length > 0 && <ListRows rows={rows} isPreview={isPreview} />}
         <div className="import-actions">
           <ProblemAlert problem={problem} style={{ width: '100%', margin: 0 }} />
-          {list.booked > 0 && <Link to="/orders">{t('See your orders', '查看我的订单')}</Link>}
+          {list.booked > 0 && <Link to="/purchases">{t('See your orders', '查看订单')}</Link>}
           {isRunning(list) && (
             <Button danger loading={cancel.pending} onClick={() => void cancel.run()}>
               {t('Stop', '停止')}
