@@ -3,13 +3,15 @@ import type { MessageInitShape } from '@bufbuild/protobuf';
 import type { Page } from '@playwright/test';
 import { Role } from '../src/gen/millpool/v1/admin_pb';
 import { type Booking, BookingService, BookingStatus, PauseRule } from '../src/gen/millpool/v1/booking_pb';
+import { Duty, PeopleService } from '../src/gen/millpool/v1/people_pb';
+import { PurchaseService } from '../src/gen/millpool/v1/purchase_pb';
 import { RemoteService, RemoteVerb } from '../src/gen/millpool/v1/remote_pb';
 import { type ReportWorkRequestSchema, ShopFloorService } from '../src/gen/millpool/v1/shopfloor_pb';
 import { choose, describePart, signIn, unfold } from './support/buyer';
 import { Cluster } from './support/cluster';
 import { file, orderSheet } from './support/files';
 import { saved, startPurchase } from './support/purchase';
-import { addPerson, addPlant, book, id, inDays, openAs, PASSWORD, seedAlliance, tokenOf } from './support/seed';
+import { addPerson, addPlant, book, id, inDays, openAs, order, PASSWORD, seedAlliance, tokenOf } from './support/seed';
 import { expect, test } from './support/test';
 
 let cluster: Cluster;
@@ -82,7 +84,7 @@ test('a first booking with a drawing takes three screens, and a double click boo
     { order: { quantity: 60, massG: 810n, route: [{ runSPerPiece: 450, waitS: 86_400 }] } },
   ]);
 
-  await button(page, 'Reorder').click();
+  await page.getByRole('link', { name: 'Buy again' }).click();
   await expect(page.getByLabel('Quantity')).toHaveValue('60');
   await expect(page.getByText(drawing.name)).toBeVisible();
   await expect(page.getByText('Times from an earlier order')).toBeVisible();
@@ -210,12 +212,12 @@ test('a breakdown raises the at-risk alert, and the list can be searched and exp
     reference: '液压阀块 PO-2702',
     route: await routeOnOwnMachine('honing'),
   });
-  await openAs(page, cluster, buyer.login, '/orders');
+  await openAs(page, cluster, buyer.login, '/purchases');
   await expect(page.getByRole('row', { name: 'PO-2702' })).toContainText('Confirmed');
   await report(booking, { case: 'down', value: { reason: '主轴故障', expectedUntilS: inDays(10) } });
   await expect(page.getByRole('row', { name: 'PO-2702' })).toContainText(/\d+ days late/);
-  await page.getByLabel('Search by number').fill('ｐｏ-2688');
-  await expect(page.locator('.order-link')).toHaveText(['电机端盖 PO-2688']);
+  await page.getByLabel('Number, part').fill('ｐｏ-2688');
+  await expect(page.getByRole('rowheader')).toHaveText(['电机端盖 PO-2688']);
   const download = page.waitForEvent('download');
   await page.getByRole('link', { name: 'Export to Excel' }).click();
   expect((await download).suggestedFilename()).toMatch(/\.xlsx$/);
@@ -333,16 +335,55 @@ test('a remote session records each command once, and each side has its own comm
   ]);
 });
 
-test('Back returns to the search and the page of the order list', async ({ page }) => {
+test('Back returns to the search and the page of the list', async ({ page }) => {
   const [buyer, route] = [await newBuyer(), await routeOnOwnMachine('saw')];
   for (let line = 0; line < 27; line++)
     await book(cluster, buyer.token, { reference: line ? `轴 ${line}` : '盖', route });
-  await openAs(page, cluster, buyer.login, '/orders');
-  await page.getByLabel('Search by number').fill('轴');
+  await openAs(page, cluster, buyer.login, '/purchases');
+  await page.getByLabel('Number, part').fill('轴');
   await page.getByTitle('2', { exact: true }).click();
-  await page.getByRole('link', { name: '轴 1', exact: true }).click();
+  await expect(page.getByRole('rowheader')).toHaveText(['轴 1']);
+  await page.locator('.order-link').click();
   await expect(status(page)).toHaveText('Confirmed');
   await page.goBack();
-  await expect(page.getByLabel('Search by number')).toHaveValue('轴');
-  await expect(page.locator('.order-link')).toHaveText(['轴 1']);
+  await expect(page.getByLabel('Number, part')).toHaveValue('轴');
+  await expect(page.getByRole('rowheader')).toHaveText(['轴 1']);
+});
+
+test('one list has the booked and unbooked parts of an order number, and finance sees only the orders', async ({
+  page,
+}) => {
+  const buyer = await newBuyer();
+  const line = (part: string) => ({ reference: 'PO-2701', details: { part } });
+  const rows = [{ id: 1, order: order(line('<b>法兰</b>')) }];
+  const { purchase } = await cluster
+    .client(PurchaseService, buyer.token)
+    .savePurchase({ requestId: id(), purchase: { number: 'PO-2701', rows } });
+  const plate = await book(cluster, buyer.token, line('转接板'));
+  const sleeve = await book(cluster, buyer.token, line('轴承套'));
+  await cluster.client(BookingService, buyer.token).cancel({ requestId: id(), bookingId: sleeve.id });
+
+  await openAs(page, cluster, buyer.login, '/orders?status=cancelled');
+  await expect(page).toHaveURL(/\/purchases\?status=cancelled$/);
+  await expect(page.locator('.order-link')).toHaveText(['轴承套']);
+
+  await page.goto(`${cluster.url}/purchases`);
+  const fen = Number(plate.promise!.price!.totalFen);
+  const [unit, amount] = [Math.round(fen / 20), fen].map((value) => `¥${(value / 100).toFixed(2)}`);
+  await expect(page.getByRole('rowheader')).toHaveText([`PO-2701Total ${amount}`]);
+  await expect(page.locator('.order-link')).toHaveText(['转接板', '轴承套', '<b>法兰</b>']);
+  await expect(page.locator('.bought .status-pill')).toHaveText(['Confirmed', 'Cancelled', 'Not booked']);
+  await expect(page.getByRole('row', { name: '转接板' })).toContainText(`${unit}${amount}`);
+  await page.getByRole('link', { name: 'Buy again: 转接板' }).click();
+  await expect(page.getByRole('region', { name: '转接板' })).toBeVisible();
+
+  const person = { login: `finance-${buyer.login}`, name: '财务部', role: Role.BUYER, companyId: plate.buyer };
+  await cluster
+    .client(PeopleService)
+    .invitePerson({ requestId: id(), person: { ...person, rights: { duties: [Duty.FINANCE] } }, password: PASSWORD });
+  await openAs(page, cluster, person.login, '/purchases');
+  await expect(page.getByRole('table').getByRole('link')).toHaveText(['转接板', '轴承套']);
+  await expect(page.getByRole('link', { name: 'New purchase' })).toHaveCount(0);
+  await page.goto(`${cluster.url}/purchases/${purchase!.id}`);
+  await expect(page.getByRole('heading', { name: 'Page not found' })).toBeVisible();
 });

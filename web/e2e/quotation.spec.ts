@@ -172,7 +172,7 @@ test('one part gets a quotation, and its supplies can be repeated and dropped', 
   await fillContact(page);
   await bookButton(page).click();
   await page.getByRole('link', { name: 'Open the order' }).click();
-  await button(page, 'Reorder').click();
+  await page.getByRole('link', { name: 'Buy again' }).click();
   await expect(page.getByRole('article', { name: 'Cheapest' })).toContainText('Material¥972.00');
 
   await page.goBack();
