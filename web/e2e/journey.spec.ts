@@ -55,7 +55,6 @@ test('an empty server becomes an alliance that finishes an order @first', async 
     await planner.getByLabel('Plant name').fill('沙坪坝一厂');
     await fillSite(planner);
     await button(planner, 'Create plant').click();
-    await button(planner, 'Add machines').click();
     await button(planner, 'Import from Excel').click();
     await chooseCsv(planner, [
       '设备编号,设备名称,设备类型,行程,单价,可加工材料,共享时段',
@@ -63,7 +62,7 @@ test('an empty server becomes an alliance that finishes an order @first', async 
       'CK_02,二号数车,数控车床,Φ320x750,90,铝合金,每天 00:00-24:00',
     ]);
     await confirm(planner, 'Import');
-    await expect(planner.getByRole('row', { name: /一号立加/ })).toBeVisible();
+    await expect(planner.getByText('Your machines are lent')).toBeVisible();
   });
 
   await test.step('a buyer applies, and the operator approves', async () => {

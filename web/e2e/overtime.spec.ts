@@ -1,10 +1,12 @@
 /** Overtime from its offer to its bill, on a phone. The alliance's clock starts at 09:00. */
 
+import { BookingService, Objective } from '../src/gen/millpool/v1/booking_pb';
 import { CapacityService } from '../src/gen/millpool/v1/capacity_pb';
+import { PlantProfileService } from '../src/gen/millpool/v1/plant_profile_pb';
 import { Cluster, midMonthClock } from './support/cluster';
-import { amount, BUYER, PLANNER, region } from './support/jobs';
+import { amount, BUYER, CONTACT, PLANNER, region } from './support/jobs';
 import { bookFastest, quoteLongJob, seedDayShift } from './support/overtime';
-import { openAs } from './support/seed';
+import { id, openAs, order, step, tokenOf } from './support/seed';
 import { button, confirm } from './support/shop';
 import { expect, test } from './support/test';
 
@@ -58,6 +60,36 @@ test('overtime is offered, booked and staffed, and is owed once firm', async ({ 
   await expect(page.getByRole('row', { name: 'Overtime premium' })).toContainText(owed);
 });
 
+test('a job that a standing rule accepts takes the free morning, and no overtime', async ({ page }) => {
+  const [plantId, machineId] = ['jialing', 'jialing-mill-1'];
+  const shifts = [{ weekdays: [1, 2, 3, 4, 5, 6, 7], startMinute: 17 * 60, endMinute: 19 * 60 }];
+  const offer = { id: 'evenings', machineId, shifts, standing: true, noticeS: 4 * 3600, overtime: { premiumBp: 5000 } };
+  await cluster.client(CapacityService).createOffer({ requestId: id(), offer });
+  const priceList = { materials: [{ name: '6061', fenPerKg: 3000n }], delivery: { minimumFen: 6000n } };
+  await cluster.client(PlantProfileService).putPriceList({ requestId: id(), plantId, priceList });
+  await cluster.skipAhead(11 * 3600);
+
+  const blocks = order({
+    quantity: 10,
+    size: { xMm: 85, yMm: 84, zMm: 84 },
+    route: [{ ...step('mill', 1800), setupS: 1800 }],
+    dueS: BigInt((await cluster.nowS()) + 22 * 3600),
+    details: CONTACT,
+    supplies: { material: true, delivery: true },
+  });
+  const { booking } = await cluster
+    .client(BookingService, await tokenOf(cluster, BUYER))
+    .book({ requestId: id(), order: blocks, terms: { objective: Objective.FASTEST } });
+
+  await openAs(page, cluster, BUYER, `/orders/${booking!.id}`);
+  await expect(region(page, 'Progress')).toContainText(/Accepted.*08:00.13:40/);
+  await expect(page.getByRole('main')).not.toContainText('Overtime premium');
+
+  await openAs(page, cluster, PLANNER);
+  await expect(region(page, 'MILL 1')).toContainText(/08:00.*13:40/);
+  await expect(region(page, 'Overtime to staff')).toHaveCount(0);
+});
+
 test('an implausible premium is questioned, and overtime is not lent time', async ({ page }) => {
   await openAs(page, cluster, PLANNER, '/calendar?tab=offers');
   await button(page, 'Withdraw').click();
@@ -77,7 +109,7 @@ test('an implausible premium is questioned, and overtime is not lent time', asyn
   await expect(page.getByTitle(/^Overtime on offer.* 16 .*17:00 – 19:00/)).toBeVisible();
   await expect(page.getByTitle(/^Lent/)).toHaveCount(0);
   await page.getByRole('link', { name: 'Work', exact: true }).click();
-  await button(page, 'Lend machines').click();
+  await page.getByRole('link', { name: 'Lend other times' }).click();
   await button(region(page, 'Overtime'), 'Withdraw').click();
   await confirm(page, 'Withdraw');
   expect(await offered()).toEqual([]);

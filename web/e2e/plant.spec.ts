@@ -6,6 +6,7 @@ import { RemoteService } from '../src/gen/millpool/v1/remote_pb';
 import { startFaultyAgent } from './support/agent';
 import { drag, pointAt } from './support/board';
 import { photo } from './support/files';
+import { region } from './support/jobs';
 import { drawingPdf } from './support/pdf';
 import { fillSite } from './support/profile';
 import { id, inDays, upload } from './support/seed';
@@ -20,6 +21,7 @@ import {
   stayInOneWeek,
   waitForIndicators,
 } from './support/shop';
+import { countTaps } from './support/taps';
 import { expect, test } from './support/test';
 
 const PHONE = { width: 390, height: 800 };
@@ -54,7 +56,9 @@ test('a new member creates a plant, corrects and imports a Chinese machine list,
   await expect(page.getByText('Enter two numbers')).toBeVisible();
   await page.getByLabel('Position').fill('１０６．４５，29.6');
   await button(page, 'Create plant').click();
-  await button(page, 'Add machines').click();
+  await page.getByText('Which machines do you lend?').waitFor();
+  await page.getByRole('link', { name: 'Machines' }).click();
+  await expect(page.getByText('No machines yet')).toBeVisible();
   const capacity = pool.cluster.client(CapacityService);
   const [plant] = (await capacity.listPlants({ memberId: shop.id })).plants;
   expect(plant).toMatchObject({ name: '沙坪坝一厂', timeZone: 'Asia/Shanghai', gridRegion: 'CN-CQ' });
@@ -78,14 +82,42 @@ test('a new member creates a plant, corrects and imports a Chinese machine list,
   await confirm(page, 'Import');
   await expect(page.getByRole('row', { name: /一号立加/ })).toContainText('¥135.00');
 
-  await page.getByRole('link', { name: 'Work', exact: true }).click();
-  await expect(page.getByText('Next: set your shifts')).toBeVisible();
-  await button(page, 'Set shifts').click();
-  await button(page.getByRole('tabpanel'), 'Set shifts').click();
-  await dialog.getByLabel('Ends').fill('18:00');
-  await confirm(page, 'Save');
-  await expect(page.getByText('Mon–Fri 08:00–18:00')).toBeVisible();
+  await region(page, 'Set-up').getByLabel('Ends').fill('18:00');
+  await button(page, 'Start lending').click();
+  await expect(page.getByText('Your machines are lent')).toBeVisible();
   expect(await openHours(plant.id, nextWeek(2))).toEqual([[8, 18]]);
+});
+
+test('a new plant is lending after six taps, without leaving its first page', async ({ page }) => {
+  const shop = await pool.shop();
+  const dialog = page.getByRole('dialog');
+  const current = page.locator('[aria-current=step]');
+  await page.setViewportSize(PHONE);
+  await shop.open(page);
+  const taps = await countTaps(page);
+
+  await expect(current).toHaveText('1. Plant');
+  await fillSite(page);
+  await button(page, 'Create plant').click();
+
+  await expect(current).toHaveText('2. Machines');
+  await button(page, 'Add a machine').click();
+  await dialog.getByLabel('Machine name').fill('1号数车');
+  await dialog.getByLabel('Machine class').click();
+  await page.getByTitle('Lathe', { exact: true }).click();
+  await dialog.getByLabel('Turning diameter').fill('320');
+  await dialog.getByLabel('Turning length').fill('750');
+  await dialog.getByLabel('Rate (¥/h)', { exact: true }).fill('90');
+  await confirm(page, 'Save');
+
+  await expect(current).toHaveText('3. Shifts');
+  await page.getByText('Buyers can book 1号数车 in these shifts').waitFor();
+  await button(page, 'Start lending').click();
+  await expect(page.getByText('Your machines are lent')).toBeVisible();
+
+  const [plant] = (await pool.cluster.client(CapacityService).listPlants({ memberId: shop.id })).plants;
+  expect(await openHours(plant.id, nextWeek(2))).toEqual([[8, 17]]);
+  expect(await taps()).toBe(6);
 });
 
 test('machines and plants are added in forms, and the chosen plant is remembered', async ({ page }) => {

@@ -26,7 +26,6 @@ test('a draft gets no work until it is complete', async ({ page, start }) => {
   await button(page, 'Use my location').click();
   await expect(page.getByLabel('Position')).toHaveValue('29.5, 106.5');
   await button(page, 'Save as draft').click();
-  await button(page, 'Add machines').click();
   await button(page, 'Import from Excel').click();
   await chooseCsv(page, [
     '设备编号,设备名称,设备类型,行程,单价,可加工材料,共享时段',

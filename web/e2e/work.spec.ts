@@ -2,6 +2,7 @@
 
 import type { Locator, Page } from '@playwright/test';
 import { Role } from '../src/gen/millpool/v1/admin_pb';
+import { BookingService } from '../src/gen/millpool/v1/booking_pb';
 import { ReviewRule } from '../src/gen/millpool/v1/company_pb';
 import { Action } from '../src/gen/millpool/v1/fulfilment_pb';
 import { PlantProfileService } from '../src/gen/millpool/v1/plant_profile_pb';
@@ -122,10 +123,43 @@ test('a job that was never started names its delay and its promise', async ({ pa
   await expect(region(page, 'MILL 1')).toContainText(/25 days late.*Promised by/);
 });
 
+test('a job that the standing rule accepts is announced until it is dismissed', async ({ page }) => {
+  await addShop(cluster, 'jialing', '嘉陵精密', 'mill');
+  const notice = page.getByRole('status').filter({ hasText: 'new order' });
+  await bookJob(1);
+  await openAs(page, cluster, PLANNER);
+  await expect(notice).toContainText(/You have a new order.*PO-271 · 法兰 FL-1 · 20 pcs · ¥/);
+  await button(notice, 'Got it').click();
+  await expect(notice).toHaveCount(0);
+
+  await bookJob(2);
+  await openAs(page, cluster, PLANNER);
+  await expect(notice.getByRole('link')).toHaveText(['PO-272 · 法兰 FL-2']);
+});
+
+test('an offer that ends unaccepted has lapsed, and only accepted work is to be stopped', async ({ page }) => {
+  await addShop(cluster, 'jialing', '嘉陵精密', 'mill', 120, ReviewRule.ALL);
+  const [unanswered, accepted] = [await bookJob(1), await bookJob(2)];
+  await openAs(page, cluster, PLANNER);
+  await act(page, 'Review a new job: PO-272', 'Accept');
+  await expect(region(page, 'MILL 1')).toContainText('PO-272');
+  await expect(page.getByText('new order')).toHaveCount(0);
+
+  for (const { id: bookingId } of [unanswered, accepted])
+    await cluster.client(BookingService, buyer).cancelBooking({ requestId: id(), bookingId });
+  await openAs(page, cluster, PLANNER);
+  await expect(page.getByRole('listitem', { name: 'The offer has lapsed: PO-271 · 法兰 FL-1' })).toBeVisible();
+  await expect(page.getByRole('listitem', { name: 'Stop work on this job: PO-272 · 法兰 FL-2' })).toBeVisible();
+
+  await openAs(page, cluster, PLANNER, `/jobs/${unanswered.id}`);
+  await page.getByRole('button', { name: 'Show all' }).click();
+  await expect(page.getByRole('main')).not.toContainText(/stop work/i);
+});
+
 test('a plant is led to its price list, and adds a lathe by its name and size', async ({ page }) => {
   await openAs(page, cluster, await addShop(cluster, 'jialing', '嘉陵精密', 'mill'));
-  await expectOnFirstScreen(page, button(page, 'Open the price list'));
-  await button(page, 'Open the price list').click();
+  await expectOnFirstScreen(page, page.getByRole('link', { name: 'Open the price list' }));
+  await page.getByRole('link', { name: 'Open the price list' }).click();
   await button(region(page, 'Delivery'), 'Add a price').click();
   await expect(button(page, 'Save')).toBeDisabled();
   await page.getByLabel('Minimum per lot').fill('60');

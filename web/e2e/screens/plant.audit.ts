@@ -35,7 +35,8 @@ test('a new plant and its machine list', async ({ page, start }) => {
   await audit(page, 'first-run', 'plant /work', 'Enter two numbers');
   await page.getByLabel('Position').fill('106.45, 29.6');
   await button(page, 'Create plant').click();
-  await button(page, 'Add machines').click();
+  await audit(page, 'setup-machines', 'plant /work', 'Which machines do you lend?');
+  await visit(page, '/machines');
 
   const [header, mill] = ['设备编号,设备名称,设备类型,行程,单价', 'FX_01,一号立加,加工中心,800x500x500,120'];
   const lathe = 'CK_02,二号数车,数控车床,Φ320x750,90';
@@ -44,6 +45,7 @@ test('a new plant and its machine list', async ({ page, start }) => {
   await audit(page, 'import-errors', 'plant /machines', dialog.getByRole('table', { name: 'Problems' }));
   await chooseCsv(page, [header, mill, lathe]);
   await confirm(page, 'Import');
+  await audit(page, 'setup-shifts', 'plant /machines', 'Start lending');
   await button(page, 'Import from Excel').click();
   await chooseCsv(page, [header, mill.replace(',120', ',135'), lathe]);
   await audit(page, 'import-preview', 'plant /machines', row(page, /Updated.*一号立加/));

@@ -17,7 +17,7 @@ interface Props<V> {
   change(values: V): { shifts?: WeeklyShift[]; days?: Day[] } | undefined;
   action: string;
   afterSend?: () => Promise<void>;
-  onClose(): void;
+  onClose?: () => void;
   children: ReactNode;
 }
 

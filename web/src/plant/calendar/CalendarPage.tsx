@@ -6,7 +6,7 @@ import { useT } from '../../i18n';
 import { Loaded } from '../../ui/Loaded';
 import { Page } from '../../ui/Page';
 import { useCalendar, useMachines } from '../common/data';
-import { NextStep } from '../work/NextStep';
+import { NextStep } from '../setup/NextStep';
 import { BoardTab } from './BoardTab';
 import { OffersTab } from './OffersTab';
 import { ShiftsTab } from './ShiftsTab';
@@ -17,7 +17,7 @@ export default function CalendarPage(): ReactNode {
   const [search, setSearch] = useSearchParams();
   const board = (calendar: Calendar): ReactNode => (
     <Loaded query={machines}>
-      {(all) => (all.length > 0 ? <BoardTab machines={all} calendar={calendar} /> : <NextStep hasMachines={false} />)}
+      {(all) => (all.length > 0 ? <BoardTab machines={all} calendar={calendar} /> : <NextStep />)}
     </Loaded>
   );
   return (

@@ -11,7 +11,7 @@ import { useFormat } from '../../lib/format';
 import { Pill, type Tone } from '../../ui/Pill';
 import { PlainTable } from '../../ui/PlainTable';
 import { shiftsText } from '../calendar/shifts';
-import { plantService, useCalendar } from '../common/data';
+import { plantService } from '../common/data';
 import { usePreview } from '../common/Impact';
 import { ImportDialog } from '../common/ImportDialog';
 import { WriteForm } from '../common/WriteForm';
@@ -61,7 +61,7 @@ function Confirm({
   saveMapping(): Promise<void>;
   onClose(): void;
 }): ReactNode {
-  const [t, format, names, calendar] = [useT(), useFormat(), useCatalogue(), useCalendar().data];
+  const [t, format, names] = [useT(), useFormat(), useCatalogue()];
   const change = { plantId: usePlant().id, machines: table.machines.map((row) => row.imported!) };
   const preview = usePreview(change, () =>
     plantService.importMachines({ ...change, preview: true, confirmed: true }).then(accepted),
@@ -138,16 +138,6 @@ function Confirm({
         ]}
       />
       <UnusualRates rows={table.machines} />
-      {calendar?.shifts.length === 0 && change.machines.some((row) => row.lendPlantShifts) && (
-        <Alert
-          type="info"
-          showIcon
-          title={t(
-            'The plant has no weekly shifts yet. Set them in the calendar next, so that these machines can be booked.',
-            '本厂尚未设置班次。导入后请到“日历”设置班次，这些设备才能接单。',
-          )}
-        />
-      )}
     </WriteForm>
   );
 }

@@ -1,19 +1,21 @@
-import { DownloadOutlined, PlusOutlined, UploadOutlined } from '@ant-design/icons';
+import { DownloadOutlined } from '@ant-design/icons';
 import { Button } from 'antd';
-import { type ReactNode, useState } from 'react';
+import type { ReactNode } from 'react';
 import { classId, useCatalogue } from '../../api/catalogue';
 import { type Machine, MachineState } from '../../gen/millpool/v1/capacity_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
+import { useOpenDialog } from '../../ui/DialogHost';
 import { Loaded } from '../../ui/Loaded';
 import { Page } from '../../ui/Page';
 import { PlainTable } from '../../ui/PlainTable';
 import { hasOnlyAName, useMachines } from '../common/data';
 import { usePlant } from '../plants/chosen';
+import { NextStep } from '../setup/NextStep';
 import { AgentPanel } from './AgentPanel';
 import { HourlyButton } from './HourlyButton';
+import MachineButtons from './MachineButtons';
 import { MachineDialog } from './MachineDialog';
-import { MachineImport } from './MachineImport';
 import { sizeText } from './machineValues';
 import { StatePill } from './StatePill';
 
@@ -81,8 +83,8 @@ function MachineTable({ machines, onEdit }: { machines: Machine[]; onEdit(machin
 
 export default function MachinesPage(): ReactNode {
   const [t, plant, machines] = [useT(), usePlant(), useMachines()];
-  const [dialog, setDialog] = useState<'import' | 'new' | Machine>();
-  const close = (): void => setDialog(undefined);
+  const open = useOpenDialog();
+  const edit = (machine: Machine): void => open((close) => <MachineDialog machine={machine} onClose={close} />);
   const download = (label: string, path: string): ReactNode => (
     <Button
       icon={<DownloadOutlined aria-hidden />}
@@ -107,29 +109,21 @@ export default function MachinesPage(): ReactNode {
       hint={t('What each machine can do, and what it is doing now.', '各设备的加工能力与实时状态。')}
       actions={
         <>
-          <Button type="primary" icon={<UploadOutlined aria-hidden />} onClick={() => setDialog('import')}>
-            {t('Import from Excel', '从 Excel 导入')}
-          </Button>
-          <Button icon={<PlusOutlined aria-hidden />} onClick={() => setDialog('new')}>
-            {t('Add a machine', '添加设备')}
-          </Button>
+          <MachineButtons isPrimary />
           {download(t('Template', '模板'), 'templates/machines.xlsx')}
           {Boolean(machines.data?.length) && download(t('Export', '导出'), 'export/machines.xlsx')}
         </>
       }
     >
       <div className="stack">
+        <NextStep isShiftsOnly />
         <AgentPanel />
         <div className="panel">
           <Loaded query={machines}>
-            {(all) => (all.length > 0 ? <MachineTable machines={all} onEdit={setDialog} /> : empty)}
+            {(all) => (all.length > 0 ? <MachineTable machines={all} onEdit={edit} /> : empty)}
           </Loaded>
         </div>
       </div>
-      {dialog === 'import' && <MachineImport onClose={close} />}
-      {dialog && dialog !== 'import' && (
-        <MachineDialog machine={dialog === 'new' ? undefined : dialog} onClose={close} />
-      )}
     </Page>
   );
 }

@@ -4,6 +4,7 @@ import { OwnPlant } from '../../fulfilment/ownPlant';
 import { useT } from '../../i18n';
 import { Loaded } from '../../ui/Loaded';
 import { Page } from '../../ui/Page';
+import { SetupPanel } from '../setup/SetupPanel';
 import { useChosenPlant, usePlants } from './chosen';
 
 const PlantForm = lazy(() => import('./PlantForm'));
@@ -18,17 +19,12 @@ export function NeedsPlant(): ReactNode {
       </OwnPlant>
     );
   return (
-    <Page
-      title={plants.data ? t('Set up your plant', '创建工厂') : t('Your plant', '我的工厂')}
-      hint={
-        plants.data && t('Then add its machines, and say when you lend them.', '创建后即可添加设备、设置共享时段。')
-      }
-    >
+    <Page title={plants.data ? t('Set up your plant', '创建工厂') : t('Your plant', '我的工厂')}>
       <Loaded query={plants}>
         {() => (
-          <div className="panel plant-narrow">
+          <SetupPanel step="plant">
             <PlantForm />
-          </div>
+          </SetupPanel>
         )}
       </Loaded>
     </Page>

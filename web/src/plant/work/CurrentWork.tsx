@@ -20,10 +20,10 @@ import { Loaded } from '../../ui/Loaded';
 import { Pager } from '../../ui/Pager';
 import { POLL_MS, shopFloorService } from '../common/data';
 import { usePlant } from '../plants/chosen';
+import { NextStep } from '../setup/NextStep';
 import { Evenings } from './Evenings';
 import { firstTodos, LINES_AT_FIRST } from './folding';
 import { NewOrders } from './NewOrders';
-import { NextStep } from './NextStep';
 import { QueuePanel } from './QueuePanel';
 import { awaitsFinish, awaitsReport, entriesMatching, isIdle, type Queue, queuesOf, todosBeside } from './tasks';
 import { TodoReports } from './TodoReports';
@@ -158,7 +158,7 @@ function Lists({
       {!isQueueFirst && yourTurn}
       {hasNothing &&
         (mayReport && list.waitingCount === 0 ? (
-          <NextStep hasMachines={machines.length > 0} />
+          <NextStep />
         ) : (
           <div className="panel empty-note">{t('Nothing needs you at the moment.', '暂无需要您处理的事项。')}</div>
         ))}
