@@ -7,21 +7,32 @@ import { type Translate, useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { joined } from '../lib/text';
 import { LinkButton } from '../ui/LinkButton';
+import { Pill } from '../ui/Pill';
 import { answerCount, byEnquiry, byPart } from './enquiryGroups';
 
 const PARTS_SHOWN = 3;
 
-function headingOf(group: EnquiryTodo[], isPlant: boolean, t: Translate): string {
-  const isWaiting = group.every((todo) => todo.isWaiting);
-  if (isPlant)
-    return isWaiting ? t('The buyer has your answer', '已报价，等待需求方决定') : t('Answer an enquiry', '回复询价');
-  if (isWaiting) return t('Plants are working out the prices', '等待工厂回复询价');
+function plantHeading(group: EnquiryTodo[], t: Translate): string {
+  if (group.some(({ hasQuestion }) => hasQuestion))
+    return t('Answer an enquiry: new message', '回复询价：需求方有留言');
+  return group.every(({ isWaiting }) => isWaiting)
+    ? t('The buyer has your answer', '已报价，等待需求方决定')
+    : t('Answer an enquiry', '回复询价');
+}
+
+function buyerHeading(group: EnquiryTodo[], t: Translate): string {
+  if (group.some(({ hasQuestion }) => hasQuestion)) return t('A plant has a question', '工厂有疑问，请回复');
+  if (group.every(({ isWaiting }) => isWaiting)) return t('Plants are working out the prices', '等待工厂回复询价');
   if (group[0]!.hasExpired) return t('Answers have expired; ask again', '报价已过期，请重新询价');
 
   const answers = answerCount(group);
   return answers
     ? t(`Choose an answer (${answers})`, `已收到 ${answers} 份报价，请选择`)
     : t('A part got no answer; ask other plants', '有零件未获报价，请改询其他工厂');
+}
+
+function needsAttention({ hasQuestion, isUnanswered }: EnquiryTodo): boolean {
+  return hasQuestion || isUnanswered;
 }
 
 function PartLine({ records }: { records: EnquiryTodo[] }): ReactNode {
@@ -32,16 +43,24 @@ function PartLine({ records }: { records: EnquiryTodo[] }): ReactNode {
   const quantities = records.map(({ quantity }) => quantity).sort((a, b) => a - b);
   const pieces = quantities.map((quantity) => format.number(quantity)).join(' / ');
 
-  return <div>{joined(part, names.materialName(material), `${pieces} ${t('pcs', '件')}`)}</div>;
+  return (
+    <div>
+      {joined(part, names.materialName(material), `${pieces} ${t('pcs', '件')}`)}{' '}
+      {records.some(({ hasQuestion }) => hasQuestion) && <Pill tone="warning">{t('Reply', '待回复')}</Pill>}
+      {records.every(({ isUnanswered }) => isUnanswered) && <Pill tone="bad">{t('No price', '未获报价')}</Pill>}
+    </div>
+  );
 }
 
 function EnquiryLine({ group }: { group: EnquiryTodo[] }): ReactNode {
   const t = useT();
-  const first = group.find(({ isWaiting }) => !isWaiting) ?? group[0]!;
-  const heading = headingOf(group, usePerson().role === Role.MEMBER, t);
+  const first = group.find(({ hasQuestion }) => hasQuestion) ?? group.find(({ isWaiting }) => !isWaiting) ?? group[0]!;
+  const heading = usePerson().role === Role.MEMBER ? plantHeading(group, t) : buyerHeading(group, t);
   const title = joined(first.buyerName, first.title);
   const due = useFormat().dateTime(first.dueS);
-  const parts = byPart(group);
+
+  // The parts that need attention come first, because only a few are shown.
+  const parts = byPart(group).sort((a, b) => Number(b.some(needsAttention)) - Number(a.some(needsAttention)));
 
   return (
     <li aria-label={`${heading}: ${title}`}>

@@ -13,9 +13,9 @@ function countOperations(steps: Step[]): number {
   return steps.filter(({ kind }) => kind === 'machine').length;
 }
 
-/** The route's operations and outside steps, in order. A plant does not choose what the price includes. */
-export function RouteFields({ isForPlant }: { isForPlant?: boolean }): ReactNode {
-  const [t, { draft, change, classIds }] = [useT(), useDraftForm()];
+/** The route's operations and outside steps, in order. */
+export function RouteFields(): ReactNode {
+  const [t, { draft, change }] = [useT(), useDraftForm()];
   const { steps } = draft;
   const operations = countOperations(steps);
   const splice = (index: number, count: number, ...added: Step[]): void =>
@@ -58,12 +58,12 @@ export function RouteFields({ isForPlant }: { isForPlant?: boolean }): ReactNode
           </div>
         );
       })}
-      {!isForPlant && <OutsideSupplyField />}
+      <OutsideSupplyField />
       <div className="row">
         <Button
           icon={<PlusOutlined aria-hidden />}
           disabled={operations >= OPERATIONS_MAX}
-          onClick={() => splice(steps.length, 0, machineStep(classIds && { className: classIds[0] }))}
+          onClick={() => splice(steps.length, 0, machineStep())}
         >
           {t('Add operation', '添加工序')}
         </Button>

@@ -11,17 +11,17 @@ import { useFormat } from '../../lib/format';
 import { useOpenDialog } from '../../ui/DialogHost';
 import { notify } from '../../ui/Notice';
 import { ProblemAlert } from '../../ui/ProblemAlert';
-import { useConfirmation } from '../../ui/useConfirmation';
-import { enquiryService } from './api';
 import { DeclineDialog } from './DeclineDialog';
-import { hasTimes, initialForm, initialTerms, type PartForm } from './form';
+import { initialForm, initialTerms, type PartForm } from './form';
 import { PartFields } from './PartFields';
 import { PartRow } from './PartRow';
 import { answerable, isDue, isOffered, type Part } from './parts';
 import { readTerms } from './read';
+import { delivers } from './steps';
 import { TermsFields } from './TermsFields';
 import { useEdits } from './useEdits';
 import { usePriced } from './usePriced';
+import { useSendAnswer } from './useSendAnswer';
 
 interface Props {
   /** Names the enquiry and the plant. */
@@ -79,27 +79,30 @@ function showFirstFault(sheet: HTMLElement | null): void {
   fault?.focus({ preventScroll: true });
 }
 
-/** A row for each part, and one button that sends their answers. Parts without times are left for later. */
+/** A row for each part, and one button that sends their answers. A part that still lacks its blank is left for later. */
 export function AnswerSheet({ storageKey, parts, classIds, priceList, mayFix }: Props): ReactNode {
   const t = useT();
   const names = useCatalogue();
   const now = useNow();
   const queries = useQueryClient();
   const edits = useEdits(storageKey);
-  const [confirmable, question] = useConfirmation();
+  const [sendAnswer, question] = useSendAnswer();
 
+  const formOf = (part: Part): PartForm => edits.forms[part.id] ?? initialForm(part);
   const editable = parts.filter(
     (part) => part.questions.some(isDue) || (edits.forms[part.id] && answerable(part).length > 0),
   );
+  const wanted = editable.filter((part) => !formOf(part).isDeferred);
+  const delivered = wanted.filter((part) => delivers(formOf(part).draft));
+
   const chosenTerms = edits.terms ?? initialTerms(parts, now);
   const typedTerms = { ...chosenTerms, isFixed: mayFix && chosenTerms.isFixed };
-  const context = { terms: readTerms(typedTerms, editable, t), priceList, names, t };
-  const formOf = (part: Part): PartForm => edits.forms[part.id] ?? initialForm(part, classIds);
-  const priced = usePriced(editable, formOf, context);
+  const context = { terms: readTerms(typedTerms, delivered, t), priceList, names, t };
+  const priced = usePriced(wanted, formOf, context);
 
-  const begun = priced.filter(({ form }) => hasTimes(form.draft));
+  const begun = priced.filter(({ part, isReadable }) => isReadable || edits.forms[part.id]);
   const toSend = begun.length > 0 ? begun : priced;
-  const previews = toSend.flatMap(({ quantities }) => quantities.map(({ preview }) => preview));
+  const quantities = toSend.flatMap((one) => one.quantities);
 
   const sheet = useRef<HTMLDivElement>(null);
   const [failures, setFailures] = useState(0);
@@ -113,10 +116,7 @@ export function AnswerSheet({ storageKey, parts, classIds, priceList, mayFix }: 
     try {
       for (const { partId, requests } of answers) {
         setLastPartId(partId);
-        for (const request of requests)
-          await confirmable(`${requestId}-${request.enquiryId}`, (attempt) =>
-            enquiryService.answerEnquiry({ ...request, ...attempt }),
-          );
+        for (const request of requests) await sendAnswer(request, `${requestId}-${request.enquiryId}`);
         sent.push(partId);
       }
       return true;
@@ -130,10 +130,11 @@ export function AnswerSheet({ storageKey, parts, classIds, priceList, mayFix }: 
 
   async function submit(): Promise<void> {
     const isValid =
-      [context.terms, ...toSend].every(({ faults }) => faults.isEmpty) && previews.every(({ isSuccess }) => isSuccess);
-    const answers = toSend.map(({ part, quantities }) => ({
-      partId: part.id,
-      requests: quantities.flatMap(({ request }) => request ?? []),
+      [context.terms, ...toSend].every(({ faults }) => faults.isEmpty) &&
+      quantities.every(({ preview }) => preview.isSuccess);
+    const answers = toSend.map((one) => ({
+      partId: one.part.id,
+      requests: one.quantities.flatMap(({ request }) => request ?? []),
     }));
 
     const isSent = isValid && (await write.run(answers));
@@ -144,12 +145,17 @@ export function AnswerSheet({ storageKey, parts, classIds, priceList, mayFix }: 
   function row(part: Part): ReactNode {
     const own = priced.find((one) => one.part === part);
     const setForm = (form?: PartForm): void => edits.setForm(part.id, form);
+    const defer = (): void => setForm({ ...formOf(part), isDeferred: true });
+    const revert = (): void => setForm();
+    const isUnanswered = part.questions.some(isDue);
+
     return (
       <PartRow
         key={part.id}
         part={part}
-        onEdit={() => setForm(formOf(part))}
-        onRevert={part.questions.some(isDue) ? undefined : () => setForm()}
+        onEdit={() => setForm({ ...formOf(part), isDeferred: false })}
+        onDefer={isUnanswered && wanted.length > 1 ? defer : undefined}
+        onRevert={isUnanswered ? undefined : revert}
       >
         {own && (
           <>
@@ -170,35 +176,33 @@ export function AnswerSheet({ storageKey, parts, classIds, priceList, mayFix }: 
   return (
     <div ref={sheet} className="stack enquiry">
       {parts.map(row)}
-      {editable.length === 0 && <SentDelivery parts={parts} />}
-      {!editable.some(({ id }) => id === lastPartId) && <ProblemAlert problem={write.problem} />}
-      {editable.length > 0 && (
+      {wanted.length === 0 && <SentDelivery parts={parts} />}
+      {!wanted.some(({ id }) => id === lastPartId) && <ProblemAlert problem={write.problem} />}
+      {wanted.length > 0 && (
         <section className="panel enquiry-part" aria-label={t('Terms', '报价条件')}>
-          <h2>{t('Terms', '报价条件')}</h2>
-          <div className="draft-fields">
-            <TermsFields
-              typed={typedTerms}
-              parts={editable}
-              context={context}
-              isChecked={failures > 0}
-              onChange={edits.setTerms}
-            />
-            <div className="plant-buttons">
-              <DeclineAll parts={parts} />
-              <Button
-                type="primary"
-                loading={write.pending}
-                disabled={previews.some(({ isLoading }) => isLoading)}
-                onClick={() => void submit()}
-              >
-                {toSend.length < priced.length
-                  ? t(
-                      `Send ${toSend.length} of ${priced.length} parts`,
-                      `先报 ${toSend.length} 种（共 ${priced.length} 种）`,
-                    )
-                  : t('Send the answer', '发送报价')}
-              </Button>
-            </div>
+          <TermsFields
+            typed={typedTerms}
+            parts={wanted}
+            delivered={delivered}
+            context={context}
+            isChecked={failures > 0}
+            onChange={edits.setTerms}
+          />
+          <div className="plant-buttons enquiry-send">
+            <DeclineAll parts={parts} />
+            <Button
+              type="primary"
+              loading={write.pending}
+              disabled={quantities.some(({ isLoading }) => isLoading)}
+              onClick={() => void submit()}
+            >
+              {toSend.length < editable.length
+                ? t(
+                    `Send ${toSend.length} of ${editable.length} parts`,
+                    `先报 ${toSend.length} 种（共 ${editable.length} 种）`,
+                  )
+                : t('Send the answer', '发送报价')}
+            </Button>
           </div>
         </section>
       )}

@@ -1,22 +1,21 @@
+import { useQueryClient } from '@tanstack/react-query';
 import { Button } from 'antd';
 import type { ReactNode } from 'react';
 import { useCatalogue } from '../../api/catalogue';
+import { Conversation } from '../../enquiries/Conversation';
 import { useT } from '../../i18n';
 import { useNow } from '../../lib/clock';
 import { useFormat } from '../../lib/format';
 import { joined } from '../../lib/text';
 import { handoverName, supplyName } from '../../orders/options';
 import { stockText } from '../../orders/stock';
-import { RouteTable } from '../../parts/RouteTable';
 import { useOpenDialog } from '../../ui/DialogHost';
-import { Facts } from '../../ui/Facts';
-import { Fold } from '../../ui/Fold';
 import { LinkButton } from '../../ui/LinkButton';
 import { DeclineDialog } from './DeclineDialog';
-import { answerable, answerOf, hasBlank, isOffered, mayDecline, type Part, type Question } from './parts';
+import { answerable, answerOf, hasBlank, isDue, mayDecline, type Part } from './parts';
 import { Picture } from './Picture';
+import { SentAnswer } from './SentAnswer';
 import { Status } from './Status';
-import { useTotalText } from './total';
 
 function Request({ part }: { part: Part }): ReactNode {
   const t = useT();
@@ -37,6 +36,7 @@ function Request({ part }: { part: Part }): ReactNode {
         {joined(
           names.materialName(material),
           `${pieces} ${t('pcs', '件')}`,
+          t(`wanted by ${format.date(dueS)}`, `期望交期 ${format.date(dueS)}`),
           toleranceMm < Infinity && `${t('tolerance', '公差')} ${toleranceMm} mm`,
         )}
       </b>
@@ -45,7 +45,6 @@ function Request({ part }: { part: Part }): ReactNode {
       )}
       <div className="muted">
         {joined(
-          t(`Due ${format.date(dueS)}`, `期望交期 ${format.date(dueS)}`),
           Boolean(options?.materialSupply || supplies?.material) &&
             t('Material: ', '') + supplyName(options?.materialSupply, t, supplies?.material),
           options?.handover ? handoverName(options.handover, t, supplies?.delivery) : '',
@@ -57,42 +56,16 @@ function Request({ part }: { part: Part }): ReactNode {
   );
 }
 
-function SentAnswer({ part }: { part: Part }): ReactNode {
-  const t = useT();
-  const format = useFormat();
-  const now = useNow();
-  const totalText = useTotalText(part);
-  const answer = answerOf(part);
-  if (!answer) return <div className="muted">{part.questions[0]!.plant.text}</div>;
+/** The buyer may have written about any of the quantities. */
+function Conversations({ part }: { part: Part }): ReactNode {
+  const queries = useQueryClient();
+  const begun = part.questions.filter(({ plant }) => plant.messages.length > 0);
+  const shown = begun.length > 0 ? begun : answerable(part).slice(0, 1);
+  const refresh = (): void => void queries.invalidateQueries({ queryKey: ['plant-enquiry'] });
 
-  const offered = part.questions.find((question) => isOffered(question, now))?.plant;
-  function priceOf(question: Question): [string, string] {
-    const { fenPerPiece, estimateFen, deliveryFen, order } = question.plant;
-    const each = fenPerPiece ? format.money(fenPerPiece) + t(' per piece', '/件') : t('Pay by use', '按实际工时');
-    const total = totalText(estimateFen - deliveryFen);
-    const price = joined(order && each, isOffered(question, now) && estimateFen > 0n && total);
-    return [`${format.number(question.quantity)} ${t('pcs', '件')}`, price];
-  }
-
-  return (
-    <>
-      <Facts
-        items={[
-          ...part.questions.map(priceOf),
-          [t('One-off cost', '一次性费用'), answer.oneOffFen > 0n && format.money(answer.oneOffFen)],
-          [t('Holds until', '有效期至'), offered && format.dateTime(offered.validUntilS)],
-          [
-            t('Raise or withdraw until', '涨价或撤回截止'),
-            offered && offered.firmFromS > now && format.dateTime(offered.firmFromS),
-          ],
-          [t('Remark', '说明'), answer.text],
-        ]}
-      />
-      <Fold title={t('Route and times', '工艺和工时')}>
-        <RouteTable order={answer.order!} />
-      </Fold>
-    </>
-  );
+  return shown.map(({ enquiry, plant }) => (
+    <Conversation key={enquiry.id} enquiry={enquiry} plant={plant} isBuyer={false} onSent={refresh} />
+  ));
 }
 
 interface Props {
@@ -100,15 +73,18 @@ interface Props {
   /** Its fields, while it is being answered. */
   children: ReactNode;
   onEdit(): void;
+  /** Leaves the part out of this answer. */
+  onDefer?: () => void;
   /** Undefined if there is no earlier answer to go back to. */
   onRevert?: () => void;
 }
 
-export function PartRow({ part, children, onEdit, onRevert }: Props): ReactNode {
+export function PartRow({ part, children, onEdit, onDefer, onRevert }: Props): ReactNode {
   const t = useT();
   const now = useNow();
   const open = useOpenDialog();
   const bookingId = part.questions.find(({ enquiry }) => enquiry.bookingId)?.enquiry.bookingId;
+  const edit = part.questions.some(isDue) ? t('Answer', '报价') : t('Change the answer', '修改报价');
   const decline = answerOf(part) ? t('Withdraw', '撤回报价') : t('Decline', '谢绝');
 
   return (
@@ -116,6 +92,7 @@ export function PartRow({ part, children, onEdit, onRevert }: Props): ReactNode 
       <div className="enquiry-request">
         <Picture part={part} />
         <Request part={part} />
+        <Conversations part={part} />
       </div>
       <div className="draft-fields">
         {children || <SentAnswer part={part} />}
@@ -125,9 +102,8 @@ export function PartRow({ part, children, onEdit, onRevert }: Props): ReactNode 
               {t('Open the job', '查看任务')}
             </LinkButton>
           )}
-          {!children && answerable(part).length > 0 && (
-            <Button onClick={onEdit}>{t('Change the answer', '修改报价')}</Button>
-          )}
+          {!children && answerable(part).length > 0 && <Button onClick={onEdit}>{edit}</Button>}
+          {children && onDefer && <Button onClick={onDefer}>{t('Later', '稍后再报')}</Button>}
           {children && onRevert && <Button onClick={onRevert}>{t('Keep the answer', '不修改')}</Button>}
           {part.questions.some((question) => mayDecline(question, now)) && (
             <Button onClick={() => open((close) => <DeclineDialog title={decline} parts={[part]} onClose={close} />)}>

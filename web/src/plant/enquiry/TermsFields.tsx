@@ -2,16 +2,20 @@ import { Alert, Radio } from 'antd';
 import type { ReactNode } from 'react';
 import { useFulfilmentRules, usePolicy } from '../../api/policy';
 import { useT } from '../../i18n';
+import { useNow } from '../../lib/clock';
+import { useFormat } from '../../lib/format';
 import { emptyDraft } from '../../orders/form/draft';
-import { DraftContext, TextField } from '../../orders/form/Field';
-import type { Terms } from './form';
-import type { Part } from './parts';
+import { DraftContext, More, TextField } from '../../orders/form/Field';
+import { DAY_S, type Terms } from './form';
+import { answerable, type Part } from './parts';
 import { type Context, lacks } from './read';
 import { SupplyField } from './SupplyField';
 
 interface Props {
   typed: Terms;
   parts: Part[];
+  /** The parts that the plant itself takes to the buyer. */
+  delivered: Part[];
   context: Context;
   isChecked: boolean;
   onChange(terms: Terms): void;
@@ -29,60 +33,78 @@ function VatWarning({ parts }: { parts: Part[] }): ReactNode {
   return <Alert role="note" type="warning" showIcon title={text} />;
 }
 
-/** How the plant is paid, for how long that holds, and its price for delivery. */
-export function TermsFields({ typed, parts, context, isChecked, onChange }: Props): ReactNode {
+/** What the plant binds itself to. */
+function Rule({ typed, parts, context }: Props): ReactNode {
   const t = useT();
-  const { faults } = context.terms;
-  const mayFix = useFulfilmentRules()?.fairOutcomes;
+  const format = useFormat();
+  const ends = parts.flatMap(answerable).map(({ enquiry }) => Number(enquiry.validUntilS));
+  const until = format.date(Math.min(useNow() + context.terms.validDays * DAY_S, ...ends));
+
   const rule = typed.isFixed
     ? t(
-        'Prices include VAT. You get the piece price for each good piece, however long setup and machining take. Supplies come on top, and parts that travel together pay one delivery. After an hour, you can no longer raise or withdraw a price. If the buyer books, you have accepted the job.',
-        '价格均含税。加工单价含调机，按合格数结算，与实际用时无关；材料、外协和送货另计，一起送的零件只收一次送货费。报价发出一小时后不能再涨价或撤回，需求方下单即视为本厂接单。',
+        `Prices include VAT and hold until ${until}, also for repeat orders and 20% more or fewer pieces. They bind you after an hour. `,
+        `价格含税，${until} 前有效，返单或数量增减 20% 以内同价。发出一小时后不可涨价或撤回，`,
       )
     : t(
-        'You are paid for the time used, up to the minutes that you state. Supplies must be on your price list. If the buyer books, you have accepted the job.',
-        '按实际工时计费，以所报工时为上限；材料、外协和送货须已列入价目表。需求方下单即视为本厂接单。',
+        'You are paid for the time used, up to your minutes. Supplies must be on your price list. ',
+        '按实际工时计费，以所报工时为上限；材料、外协和送货须已列入价目表。',
       );
+  return <div className="muted">{rule + t('If the buyer books, you have accepted.', '需求方下单即视为接单。')}</div>;
+}
+
+/** How the plant is paid, for how long that holds, and its price for delivery. */
+export function TermsFields(props: Props): ReactNode {
+  const t = useT();
+  const mayFix = useFulfilmentRules()?.fairOutcomes;
+  const { typed, parts, delivered, context, isChecked, onChange } = props;
+  const { faults } = context.terms;
+
+  const isUnlisted = delivered.some((part) => lacks(part, 'delivery'));
+  const delivery = typed.isFixed && delivered.length > 0 && (
+    <SupplyField
+      name="delivery"
+      label={t('Price of a delivery', '每次送货费')}
+      value={typed.delivery}
+      isUnlisted={isUnlisted}
+      listed={context.priceList.delivery}
+      onChange={(text) => onChange({ ...typed, delivery: text })}
+    />
+  );
 
   return (
     <DraftContext
       value={{ draft: emptyDraft(), missing: faults.missing, errors: faults.shown(isChecked), change: () => undefined }}
     >
-      {mayFix && (
-        <Radio.Group
-          aria-label={t('Pay', '计价方式')}
-          value={typed.isFixed}
-          options={[
-            { value: true, label: t('Fixed price', '固定单价') },
-            { value: false, label: t('Pay by use', '按实际工时') },
-          ]}
-          onChange={({ target }) => onChange({ ...typed, isFixed: target.value as boolean })}
-        />
-      )}
-      {typed.isFixed && (
-        <div className="draft-grid">
-          <TextField
-            name="validDays"
-            label={t('Prices hold for', '报价有效期')}
-            kind="number"
-            unit={t('days', '天')}
-            value={typed.validDays}
-            onChange={(validDays) => onChange({ ...typed, validDays })}
-          />
-          {parts.some(({ order }) => order.supplies?.delivery) && (
-            <SupplyField
-              name="delivery"
-              label={t('Price of a delivery', '每次送货费')}
-              value={typed.delivery}
-              isUnlisted={parts.some((part) => lacks(part, 'delivery'))}
-              listed={context.priceList.delivery}
-              onChange={(delivery) => onChange({ ...typed, delivery })}
+      <div className="draft-fields">
+        {isUnlisted && delivery && <div className="draft-grid">{delivery}</div>}
+        <Rule {...props} />
+        {mayFix && (
+          <More title={t('Other terms', '修改条件')} names={isUnlisted ? ['validDays'] : ['validDays', 'delivery']}>
+            <Radio.Group
+              className="enquiry-wide"
+              aria-label={t('Pay', '计价方式')}
+              value={typed.isFixed}
+              options={[
+                { value: true, label: t('Fixed price', '固定单价') },
+                { value: false, label: t('Pay by use', '按实际工时') },
+              ]}
+              onChange={({ target }) => onChange({ ...typed, isFixed: target.value as boolean })}
             />
-          )}
-        </div>
-      )}
-      <div className="muted">{rule}</div>
-      <VatWarning parts={parts} />
+            {typed.isFixed && (
+              <TextField
+                name="validDays"
+                label={t('Prices hold for', '报价有效期')}
+                kind="number"
+                unit={t('days', '天')}
+                value={typed.validDays}
+                onChange={(validDays) => onChange({ ...typed, validDays })}
+              />
+            )}
+            {!isUnlisted && delivery}
+          </More>
+        )}
+        <VatWarning parts={parts} />
+      </div>
     </DraftContext>
   );
 }

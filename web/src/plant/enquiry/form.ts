@@ -1,22 +1,28 @@
-/** An answer as it is typed. It is plain JSON, so that it survives a reload. */
+/** An answer as it is typed. It is plain JSON, so that it survives a reload. Fields that a release adds are optional. */
 
-import type { Order } from '../../gen/millpool/v1/booking_pb';
+import { create } from '@bufbuild/protobuf';
+import { type Order, OrderDetailsSchema } from '../../gen/millpool/v1/booking_pb';
+import { type AnswerEnquiryRequest, AnswerEnquiryRequestSchema, DraftSource } from '../../gen/millpool/v1/parts_pb';
 import type { SupplyRate } from '../../gen/millpool/v1/supplies_pb';
 import { MONEY } from '../../lib/units';
-import { type Draft, draftOf, machineStep, type Step } from '../../orders/form/draft';
-import { answerOf, hasBlank, type Part } from './parts';
+import { draftOf, machineStep } from '../../orders/form/draft';
+import { answerOf, hasBlank, type Part, suggestionOf } from './parts';
+import { type AnswerWork, isTimed, operationsOf } from './steps';
 
 export const VALID_DAYS_MAX = 14;
+export const DAY_S = 86_400;
 const VALID_DAYS = 7;
-const DAY_S = 86_400;
 
-export type TextName = 'blankPrice' | 'leadDays' | 'oneOff' | 'remark' | `price.${number}` | `outside.${string}`;
+/** `leadDays` is the material's lead time. The answer's own, like its price, is named after the quantity. */
+export type TextName =
+  'blankPrice' | 'leadDays' | 'oneOff' | 'remark' | `price.${number}` | `lead.${number}` | `outside.${string}`;
 
 export interface PartForm {
-  /** The blank and the route. */
-  draft: Draft;
-  /** A price that is absent follows the minutes. */
+  draft: AnswerWork;
+  /** A price or a lead time that is absent follows the suggestion. */
   texts: Partial<Record<TextName, string>>;
+  /** It is left for later. */
+  isDeferred?: boolean;
 }
 
 /** What all parts share. */
@@ -26,37 +32,29 @@ export interface Terms {
   delivery: string;
 }
 
-/** The class that a part's first operation most likely has, among the plant's own. */
-function likelyClass(order: Order, classIds: string[]): string {
-  const usual = order.details?.diameterMm ? ['lathe', 'mill', 'five-axis'] : ['mill', 'five-axis', 'lathe'];
-  return usual.find((id) => classIds.includes(id)) ?? classIds[0] ?? '';
+/** The buyer's order with an answer's route and blank. */
+function answeredOrder(order: Order, answer: AnswerEnquiryRequest): Order {
+  const { route, waitBeforeS, outsideStepBefore, size, massG, diameterMm } = answer;
+  const details = create(OrderDetailsSchema, order.details);
+  const blank = size?.xMm ? { size, details: { ...details, diameterMm } } : {};
+
+  return { ...order, ...blank, massG: massG || order.massG, route, waitBeforeS, outsideStepBefore, options: undefined };
 }
 
-function firstDraft(order: Order, classIds: string[]): Draft {
-  const given = draftOf(order);
-  const usual = machineStep({ className: likelyClass(order, classIds) });
+function workOf(order: Order, openSteps: number[]): AnswerWork {
+  const work: AnswerWork = draftOf(order);
+  if (order.route.length === 0) work.steps.push(machineStep());
 
-  function adapted(step: Step): Step {
-    if (step.kind === 'outside') return step;
-    const className = classIds.includes(step.className) ? step.className : usual.className;
-    return { ...step, className, setupMin: step.setupMin || usual.setupMin, program: undefined };
+  // The usual setup time counts once a time per piece is typed.
+  const operations = operationsOf(work);
+  for (const [index, step] of operations.entries()) {
+    step.isOpen = openSteps.includes(index);
+    if (!isTimed(step)) step.setupMin ||= machineStep().setupMin;
   }
 
-  return {
-    ...given,
-    ...(!hasBlank(order) && {
-      length: '',
-      width: '',
-      height: '',
-      shape: usual.className === 'lathe' ? 'round' : 'block',
-    }),
-    massKg: given.massKg || null,
-    steps: order.route.length > 0 ? given.steps.map(adapted) : [...given.steps, usual],
-  };
-}
-
-function amountText(fen: bigint): string | undefined {
-  return fen ? MONEY.show(Number(fen)) : undefined;
+  if (hasBlank(order)) return { ...work, massKg: work.massKg || null };
+  const shape = operations[0]!.className === 'lathe' ? 'round' : 'block';
+  return { ...work, shape, length: '', width: '', height: '', massKg: work.massKg || null };
 }
 
 /** A rate of only this amount can be typed. Any other came from the price list. */
@@ -65,47 +63,44 @@ function rateText(rate: SupplyRate | undefined, amount: 'fenPerPiece' | 'minimum
   return isPlain ? MONEY.show(Number(rate[amount])) : '';
 }
 
-export function initialForm(part: Part, classIds: string[]): PartForm {
-  const questions = answerOf(part) ? part.questions : part.earlier;
-  const answer = answerOf({ ...part, questions });
-  if (!answer) return { draft: { ...firstDraft(part.order, classIds), options: {} }, texts: {} };
+export function initialForm(part: Part): PartForm {
+  // A node of the previous release sends no draft.
+  const { route, waitBeforeS, outsideStepBefore } = answerOf(part)?.order ?? part.order;
+  const answer =
+    suggestionOf(part)?.answer ?? create(AnswerEnquiryRequestSchema, { route, waitBeforeS, outsideStepBefore });
 
   const material = answer.prices?.materials[0];
   const texts: PartForm['texts'] = {
     blankPrice: rateText(material, 'fenPerPiece'),
-    leadDays: `${material?.leadDays ?? ''}`,
-    oneOff: amountText(answer.oneOffFen),
+    leadDays: `${material?.leadDays || ''}`,
+    oneOff: answer.oneOffFen ? MONEY.show(Number(answer.oneOffFen)) : '',
     remark: answer.text,
   };
-  for (const { quantity, plant } of questions) texts[`price.${quantity}`] ??= amountText(plant.fenPerPiece);
   for (const rate of answer.prices?.outsideSteps ?? []) texts[`outside.${rate.name}`] = rateText(rate, 'fenPerPiece');
 
-  return { draft: { ...draftOf(answer.order!), options: {} }, texts };
+  return { draft: workOf(answeredOrder(part.order, answer), answer.openSteps), texts };
 }
 
 export function initialTerms(parts: Part[], nowS: number): Terms {
-  const answers = parts.flatMap((part) => answerOf(part) ?? []);
-  const withEarlier = [...answers, ...parts.flatMap(({ earlier }) => earlier.map(({ plant }) => plant))];
+  const drafts = parts.flatMap((part) => suggestionOf(part) ?? []);
+  const stated = drafts.find(({ source }) => [DraftSource.PRESENT_ANSWER, DraftSource.LAST_ANSWER].includes(source));
+  const delivery = drafts.find(({ answer }) => answer?.prices?.delivery)?.answer?.prices?.delivery;
+
   // A minute's allowance keeps a slow clock from adding a day.
-  const daysLeft = Math.ceil((Number(answers[0]?.validUntilS) - nowS - 60) / DAY_S);
+  const present = parts.map(answerOf).find(Boolean);
+  const daysLeft = Math.ceil((Number(present?.validUntilS) - nowS - 60) / DAY_S);
 
   return {
-    isFixed: withEarlier[0]?.fenPerPiece !== 0n,
+    isFixed: stated?.answer?.fenPerPiece !== 0n,
     validDays: `${daysLeft > 0 ? Math.min(daysLeft, VALID_DAYS_MAX) : VALID_DAYS}`,
-    delivery: rateText(withEarlier.find(({ prices }) => prices?.delivery)?.prices?.delivery, 'minimumFen'),
+    delivery: rateText(delivery, 'minimumFen'),
   };
 }
 
-export function hasTimes({ steps }: Draft): boolean {
-  return steps.some((step) => step.kind === 'machine' && (step.runMin + step.lotMin).trim() !== '');
-}
+/** The form completes another plant's route, whose operations must then stay as they are. */
+export function completesRoute(part: Part, { draft }: PartForm): boolean {
+  if (suggestionOf(part)?.source !== DraftSource.OTHER_PLANT) return false;
 
-/** The names of the outside steps that the price must include. */
-export function pricedSteps({ steps, supplies }: Draft): string[] {
-  if (!supplies.outsideSteps) return [];
-
-  // A step before the first operation is included only with the material.
-  const from = supplies.material ? 0 : steps.findIndex(({ kind }) => kind === 'machine');
-  const names = steps.slice(from).flatMap((step) => (step.kind === 'outside' ? step.name.split(' + ') : []));
-  return [...new Set(names.map((name) => name.trim()).filter(Boolean))];
+  const classesOf = (work: AnswerWork): string => JSON.stringify(operationsOf(work).map(({ className }) => className));
+  return classesOf(draft) === classesOf(initialForm(part).draft);
 }

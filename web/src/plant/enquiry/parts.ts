@@ -2,7 +2,7 @@
 
 import { groupedBy } from '../../fulfilment/enquiryGroups';
 import type { Order } from '../../gen/millpool/v1/booking_pb';
-import { type AskedPlant, type Enquiry, EnquiryStage } from '../../gen/millpool/v1/parts_pb';
+import { type AnswerDraft, type AskedPlant, type Enquiry, EnquiryStage } from '../../gen/millpool/v1/parts_pb';
 import { partName } from '../../parts/name';
 
 /** One quantity of a part, with the plant's answer. */
@@ -19,8 +19,6 @@ export interface Part {
   order: Order;
   /** By quantity. */
   questions: Question[];
-  /** Ended answers about the same work, newest first. */
-  earlier: Question[];
 }
 
 export function groupIdOf({ groupId, id }: Enquiry): string {
@@ -40,21 +38,13 @@ function currentOf(questions: Question[]): Question[] {
   return current.sort((a, b) => a.quantity - b.quantity);
 }
 
-/** A plant no longer sees the files and the note of an ended enquiry, so they cannot be compared. */
-function workOf({ material, size, details, supplies }: Order): string {
-  return JSON.stringify([material, size, supplies, details?.partRevision]);
-}
-
 function partOf(all: Question[]): Part {
   const questions = currentOf(all);
   const { enquiry } = questions.find(({ plant }) => plant.mayAnswer) ?? questions[0]!;
   const order = enquiry.order!;
   const name = partName(order.details) || order.details?.drawings[0]?.name || order.material;
-  const earlier = all.filter(
-    (one) => !questions.includes(one) && one.plant.order && workOf(one.enquiry.order!) === workOf(order),
-  );
 
-  return { id: enquiry.id, name, order, questions, earlier };
+  return { id: enquiry.id, name, order, questions };
 }
 
 /** `records` come newest first. The parts are in the buyer's order. */
@@ -90,6 +80,12 @@ export function mayDecline(question: Question, nowS: number): boolean {
 /** The plant's earlier answer, whose route and terms all quantities share. */
 export function answerOf({ questions }: Part): AskedPlant | undefined {
   return questions.find(({ plant }) => plant.order)?.plant;
+}
+
+/** The server's suggestion for what all quantities share. A present answer comes first. */
+export function suggestionOf(part: Part): AnswerDraft | undefined {
+  const plants = answerable(part).map(({ plant }) => plant);
+  return (plants.find(({ order }) => order) ?? plants[0])?.draft;
 }
 
 export function hasBlank({ size }: Order): boolean {

@@ -8,11 +8,12 @@ import { type PriceList, PriceListSchema, type SupplyRate, SupplyRateSchema } fr
 import type { Translate } from '../../i18n';
 import { faultOf, type Quantity, scaled, yuan } from '../../lib/units';
 import { idsOf } from '../../orders/form/materials';
-import { readDraft } from '../../orders/form/read';
+import { readDraft, type Reading } from '../../orders/form/read';
 import { stockText } from '../../orders/stock';
 import { fieldsOf } from '../prices/rates';
-import { type PartForm, pricedSteps, type Terms, VALID_DAYS_MAX } from './form';
+import { type PartForm, type Terms, VALID_DAYS_MAX } from './form';
 import type { Part } from './parts';
+import { type AnswerWork, buysMaterial, delivers, isTimed, operationsOf, pricedSteps } from './steps';
 
 const AMOUNT_MAX_FEN = 1_000_000_000;
 
@@ -44,6 +45,11 @@ export class Faults {
     const fault = faultOf(field, text, this.t);
     if (fault) this.errors[name] = fault;
     return fault ? undefined : field.unit.read(text);
+  }
+
+  days(name: string, text: string, max: number, isRequired: boolean): number {
+    const field = { label: '', unit: scaled('', 1, ['天', 'd', 'day', 'days']), min: 1, max };
+    return this.number(name, text, field, isRequired) ?? 0;
   }
 
   /** In fen. A required amount must be above 0. */
@@ -82,27 +88,28 @@ export function listedRate(
   return rates.find((rate) => rate.name === name) ?? alike[0];
 }
 
-export function readTerms({ isFixed, ...typed }: Terms, parts: Part[], t: Translate): ReadTerms {
+/** `delivered` are the parts that the plant itself takes to the buyer. */
+export function readTerms({ isFixed, ...typed }: Terms, delivered: Part[], t: Translate): ReadTerms {
   const faults = new Faults(t);
   if (!isFixed) return { faults, isFixed, validDays: 0 };
 
-  const days = { label: '', unit: scaled('', 1, ['天', 'd', 'day', 'days']), min: 1, max: VALID_DAYS_MAX };
-  const validDays = faults.number('validDays', typed.validDays, days, true) ?? 0;
-  const isUnlisted = parts.some((part) => lacks(part, 'delivery'));
+  const validDays = faults.days('validDays', typed.validDays, VALID_DAYS_MAX, true);
+  const isUnlisted = delivered.some((part) => lacks(part, 'delivery'));
   const fen = faults.number('delivery', typed.delivery, fieldsOf('delivery', t).minimumFen, isUnlisted);
   const delivery =
     isUnlisted || fen !== undefined ? create(SupplyRateSchema, { minimumFen: BigInt(fen ?? 0) }) : undefined;
   return { faults, isFixed, validDays, delivery };
 }
 
-/** A missing price gets a stand-in, so that the minutes can be priced meanwhile. Its fault keeps it from being sent. */
+/** A missing price gets a stand-in, so that the rest can be previewed meanwhile. Its fault keeps it from being sent. */
 function readPrices(part: Part, { draft, texts }: PartForm, faults: Faults, context: Context): PriceList {
   const fields = fieldsOf('materials', context.t);
-  const prices = create(PriceListSchema, { delivery: draft.supplies.delivery ? context.terms.delivery : undefined });
+  const delivery = delivers(draft) ? context.terms.delivery : undefined;
+  const prices = create(PriceListSchema, { delivery });
 
-  if (lacks(part, 'material') || texts.blankPrice?.trim()) {
+  if (buysMaterial(draft) && (lacks(part, 'material') || texts.blankPrice?.trim())) {
     const fen = faults.number('blankPrice', texts.blankPrice, { ...fields.fenPerPiece, min: 1 }, true);
-    const leadDays = faults.number('leadDays', texts.leadDays, fields.leadDays, true);
+    const leadDays = faults.number('leadDays', texts.leadDays, fields.leadDays, false);
     prices.materials.push(create(SupplyRateSchema, { fenPerPiece: BigInt(fen ?? 1), leadDays }));
   }
 
@@ -128,9 +135,21 @@ export interface ReadPart {
   remark: string;
 }
 
+/** Only pay by use needs minutes, and only for the plant's own operations. */
+function readWork(draft: AnswerWork, { terms, names, t }: Context): Reading {
+  const { asTyped, missing, errors } = readDraft(draft, names.materials, t);
+  const optional = draft.steps.flatMap((step, at) => (terms.isFixed || step.isOpen ? `steps.${at}.runMin` : []));
+  const needed = missing.filter((name) => !optional.includes(name));
+
+  const operations = operationsOf(draft);
+  const route = asTyped.route.map((step, at) => (isTimed(operations[at]!) ? step : { ...step, setupS: 0 }));
+  const isComplete = needed.length + Object.keys(errors).length === 0;
+  return { order: isComplete ? { ...asTyped, route } : undefined, asTyped, missing: needed, errors };
+}
+
 export function readPart(part: Part, form: PartForm, context: Context): ReadPart {
-  const { terms, names, t } = context;
-  const { order, missing, errors } = readDraft(form.draft, names.materials, t);
+  const { terms, t } = context;
+  const { order, missing, errors } = readWork(form.draft, context);
   const faults = new Faults(t, missing, errors);
   const prices = terms.isFixed ? readPrices(part, form, faults, context) : undefined;
 
@@ -143,6 +162,7 @@ export function readPart(part: Part, form: PartForm, context: Context): ReadPart
   const blank = isSameBlank(order, part.order) ? {} : { size, massG, diameterMm: details?.diameterMm };
   const work = create(AnswerEnquiryRequestSchema, {
     route,
+    openSteps: operationsOf(form.draft).flatMap(({ isOpen }, at) => (isOpen ? at : [])),
     waitBeforeS,
     outsideStepBefore,
     ...blank,
