@@ -148,7 +148,7 @@ impl Output<'_> {
 
 /// A table to be: a head, rows, and which columns are numbers.
 pub struct Sheet {
-    head: Vec<&'static str>,
+    head: Vec<String>,
     numbers: Vec<bool>,
     rows: Vec<Vec<(Tone, String)>>,
 }
@@ -158,9 +158,9 @@ const STYLE: TableStyle = TableStyle::new().header_separator(LineStyle::none().f
 
 impl Sheet {
     /// A table with these columns. Numbers, right-aligned, are those that begin with '>'.
-    pub fn new(columns: &[&'static str]) -> Self {
+    pub fn new(columns: &[&str]) -> Self {
         Self {
-            head: columns.iter().map(|name| name.trim_start_matches('>')).collect(),
+            head: columns.iter().map(|name| name.trim_start_matches('>').to_owned()).collect(),
             numbers: columns.iter().map(|name| name.starts_with('>')).collect(),
             rows: Vec::new(),
         }
@@ -180,7 +180,7 @@ impl Sheet {
     pub fn drop_if_empty(&mut self, optional: &[&str]) {
         for at in (0..self.head.len()).rev() {
             let is_empty = self.rows.iter().all(|row| row.get(at).is_none_or(|(_, text)| text.is_empty()));
-            if is_empty && optional.contains(&self.head[at]) {
+            if is_empty && optional.contains(&self.head[at].as_str()) {
                 self.head.remove(at);
                 self.numbers.remove(at);
                 for row in self.rows.iter_mut().filter(|row| at < row.len()) {
@@ -196,7 +196,7 @@ impl Sheet {
         let named = machines.iter().filter(|machine| !machine.name.eq_ignore_ascii_case(&machine.id));
         let names: HashMap<_, _> = named.map(|machine| (&machine.id, machine.name.as_str())).collect();
 
-        self.head.insert(at + 1, "NAME");
+        self.head.insert(at + 1, "NAME".to_owned());
         self.numbers.insert(at + 1, false);
         for row in &mut self.rows {
             let name = names.get(&row[at].1).copied().unwrap_or_default();

@@ -14,7 +14,7 @@ use jiff::{Timestamp, tz::TimeZone};
 use millpool_messages::msg;
 use millpool_proto::v1::{
     Account, AccountKind, Booking, DispatchNotice, GetCompanyResponse, GetPlanResponse, ListTodosRequest,
-    Machine, Offer, OwnPieces, OwnStep, OwnStepView, Size, Todo,
+    Machine, Offer, Order, OwnPieces, OwnStep, OwnStepView, Size, Todo,
 };
 
 fn time(seconds: i64, zone: &TimeZone) -> Value {
@@ -134,6 +134,17 @@ pub fn machines(machines: &[Machine], offers: &[Offer], language: Language) -> T
     table
 }
 
+/// The promised price of a piece without freight, one-off costs and overtime; None for an hourly slot.
+fn unit_price_fen(booking: &Booking) -> Option<i64> {
+    let is_for_pieces = |order: &&Order| order.options.iter().all(|options| options.slot.is_none());
+    let pieces = i64::from(booking.order.as_ref().filter(is_for_pieces)?.quantity);
+    let price = booking.promise.as_ref()?.price?;
+
+    let freight_fen = price.transport_fen + price.supplies.map_or(0, |supplies| supplies.delivery_fen);
+    let work_fen = price.total_fen - freight_fen - price.one_off_fen - price.overtime_fen;
+    (work_fen + pieces / 2).checked_div(pieces)
+}
+
 /// Bookings, one per row.
 pub fn bookings(bookings: &[Booking], zone: &TimeZone, language: Language) -> Table {
     let columns = [
@@ -154,6 +165,8 @@ pub fn bookings(bookings: &[Booking], zone: &TimeZone, language: Language) -> Ta
         bilingual(msg!("label-export-good-pieces", "good pieces")),
         bilingual(msg!("label-export-due-at-most-cny", "due at most (CNY)")),
         bilingual(msg!("label-export-charged-cny", "charged (CNY)")),
+        bilingual(msg!("label-export-part", "part")),
+        bilingual(msg!("label-export-unit-price-cny", "unit price (CNY)")),
     ];
     let mut table = Table::new(bilingual(msg!("label-export-bookings", "Bookings")), &columns, language);
     for booking in bookings {
@@ -190,6 +203,8 @@ pub fn bookings(bookings: &[Booking], zone: &TimeZone, language: Language) -> Ta
             booking.delivery.map_or_else(blank, |delivery| delivery.pieces_good.into()),
             booking.delivery.map_or_else(blank, |delivery| ratio(delivery.amount_due_fen, 100)),
             booking.charged_fen.map_or_else(blank, |fen| ratio(fen, 100)),
+            order.details.as_ref().map_or("", |details| details.part.as_str()).into(),
+            unit_price_fen(booking).map_or_else(blank, |fen| ratio(fen, 100)),
         ]);
     }
     table

@@ -10,7 +10,7 @@ import { Page } from '../ui/Page';
 import dayjs from 'dayjs';
 import BillingPage from '../billing/BillingPage';
 
-const MachineIncomes = lazy(() => import('../billing/worth/MachineIncomes'));
+const MachineIncomes = lazy(() => import('../billing/MachineIncomes'));
 
 function PlantIncome(): ReactNode {
   const [t, { companyId }] = [useT(), usePerson()];

@@ -6,7 +6,6 @@ import { joined } from '../lib/text';
 import { PageTabs } from '../ui/PageTabs';
 import { accountTabs } from './accountTabs';
 import { useMonths, useOwnAccount } from './api';
-import { AuditLog } from './audit/AuditLog';
 import { Disputes } from './Disputes';
 import { MonthPage } from './MonthPage';
 import { balanceMeaning } from './statement/words';
@@ -37,7 +36,6 @@ export default function BillingPage(): ReactNode {
           tabs={[
             ...accountTabs(account, month, t),
             { key: 'disputes', label: t('Disputes', '异议'), children: <Disputes /> },
-            { key: 'audit', label: t('Audit log', '审计日志'), children: <AuditLog month={month} /> },
           ]}
         />
       )}

@@ -1,7 +1,9 @@
 import { DownloadOutlined } from '@ant-design/icons';
 import { Button } from 'antd';
 import type { ReactNode } from 'react';
+import { AccountKind } from '../gen/millpool/v1/billing_pb';
 import { type Translate, useT } from '../i18n';
+import type { AccountRef } from './accounts';
 
 export function downloadUrl(file: string, query: Record<string, string> | undefined, t: Translate): string {
   return `/downloads/${file}${query ? `?${new URLSearchParams({ ...query, lang: t.language })}` : ''}`;
@@ -20,4 +22,9 @@ export function Download({ file, query, children }: Props): ReactNode {
       {children}
     </Button>
   );
+}
+
+/** The parameters that name a company's statement. */
+export function statementQuery(account: AccountRef, month: string): Record<string, string> {
+  return { month, [account.kind === AccountKind.BUYER ? 'buyer' : 'member']: account.id };
 }

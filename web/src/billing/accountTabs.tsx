@@ -7,11 +7,10 @@ import { type AccountRef, isCompany } from './accounts';
 import { Profile } from './Profile';
 import { StatementView } from './statement/StatementView';
 
-// These two bring in the chart library.
-const MachineIncomes = lazy(() => import('./worth/MachineIncomes'));
-const Ownership = lazy(() => import('./worth/Ownership'));
+// It brings in the chart library.
+const MachineIncomes = lazy(() => import('./MachineIncomes'));
 
-/** An account's statement and, for a company, what sharing is worth to it and its bank details. */
+/** An account's statement, a member's income by machine, and a company's bank details. */
 export function accountTabs(account: AccountRef, month: string, t: Translate): [Tab, ...Tab[]] {
   const statement = {
     key: 'statement',
@@ -19,13 +18,14 @@ export function accountTabs(account: AccountRef, month: string, t: Translate): [
     children: <StatementView account={account} month={month} />,
   };
   if (!isCompany(account)) return [statement];
-  const [label, view] =
-    account.kind === AccountKind.BUYER
-      ? [t('Share or own', '成本对比'), <Ownership buyerId={account.id} />]
-      : [t('By machine', '共享收益'), <MachineIncomes memberId={account.id} month={month} />];
-  return [
-    statement,
-    { key: 'worth', label, children: <Suspense fallback={<Loading />}>{view}</Suspense> },
-    { key: 'bank', label: t('Bank details', '开户信息'), children: <Profile account={account} /> },
-  ];
+
+  const bank = { key: 'bank', label: t('Bank details', '开户信息'), children: <Profile account={account} /> };
+  if (account.kind === AccountKind.BUYER) return [statement, bank];
+
+  const incomes = (
+    <Suspense fallback={<Loading />}>
+      <MachineIncomes memberId={account.id} month={month} />
+    </Suspense>
+  );
+  return [statement, { key: 'worth', label: t('By machine', '共享收益'), children: incomes }, bank];
 }

@@ -10,7 +10,7 @@ use millpool_proto::v1::{
     Booking, BookingStatus, EntryDetail, GetChargesRequest, GetStatementRequest, LedgerItem, Machine,
     Statement, StatementLine, StatementPart, UsageSource,
 };
-use millpool_tables::billing::{self, kinds, labels};
+use millpool_tables::billing::{self, kinds, labels, part_amounts};
 use millpool_tables::write::Language;
 use std::path::PathBuf;
 
@@ -113,37 +113,32 @@ fn print_parts(parts: &[StatementPart], output: &mut Output) -> Result<(), Failu
         return Ok(());
     }
 
-    let mut sheet = Sheet::new(&[
-        "PURCHASE",
-        "PART",
-        "BOOKING",
-        ">QUANTITY",
-        ">UNIT PRICE",
-        ">DELIVERY",
-        ">CREDITS, FEES",
-        ">EARLIER",
-        ">CNY",
-        "DELIVERY NOTES",
-    ]);
+    let amounts = part_amounts::used_by(parts);
+    let titles: Vec<_> =
+        amounts.iter().map(|column| format!(">{}", english(column.label).to_uppercase())).collect();
+    let mut header = vec!["PURCHASE", "PART", "BOOKING", ">QUANTITY", ">UNIT PRICE"];
+    header.extend(titles.iter().map(String::as_str));
+    header.extend([">CNY", "DELIVERY NOTES"]);
+
+    let mut sheet = Sheet::new(&header);
     let unless_zero = |fen: i64| if fen == 0 { String::new() } else { amount(fen) };
     for part in parts {
         let mut notes: Vec<_> = part.deliveries.iter().map(|note| note.number.clone()).collect();
         notes.extend((part.pieces_unsent > 0).then(|| format!("{} not sent yet", part.pieces_unsent)));
-        sheet.row([
+
+        let mut cells = vec![
             part.reference.clone(),
             part.part.clone(),
             part.booking_id.clone(),
             part.quantity.to_string(),
             part.piece_price_fen.or(part.unit_price_fen).map(amount).unwrap_or_default(),
-            unless_zero(part.delivery_fen),
-            unless_zero(part.adjustments_fen),
-            unless_zero(part.earlier_fen),
-            amount(part.amount_fen),
-            notes.join("\n"),
-        ]);
+        ];
+        cells.extend(amounts.iter().map(|column| unless_zero((column.fen)(part))));
+        cells.extend([amount(part.amount_fen), notes.join("\n")]);
+        sheet.row(cells);
     }
 
-    sheet.drop_if_empty(&["PURCHASE", "PART", "DELIVERY", "CREDITS, FEES", "EARLIER", "DELIVERY NOTES"]);
+    sheet.drop_if_empty(&["PURCHASE", "PART", "DELIVERY NOTES"]);
     output.sheet(&sheet)?;
     Ok(output.line("")?)
 }

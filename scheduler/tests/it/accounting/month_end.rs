@@ -135,5 +135,5 @@ async fn an_amendment_shows_its_fee_and_needs_it_accepted() {
     shows(&books.ok(BUYER, "charges b000002").await, &["Amendment fee", "Total 15.00 CNY"]);
     shows(&books.ok(BUYER, "list").await, &["CHARGED", "15.00 CNY"]);
     books.ok(BUYER, "export bookings @bookings.csv").await;
-    shows(&books.read("bookings.csv"), &["charged (CNY)", ",270,,,15"]);
+    shows(&books.read("bookings.csv"), &["charged (CNY)", ",270,,,15,,54"]);
 }

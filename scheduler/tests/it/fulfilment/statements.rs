@@ -14,13 +14,28 @@ async fn payments_due(party: &Http) -> Value {
     party.rpc("FulfilmentService/ListTodos", json!({})).await.ok()["billing"].take()
 }
 
+/// Checks that a part of ten pieces has the promised unit price and its share of the trips, and that it adds up.
+fn check_amounts(part: &Value, price: &Value) {
+    let pieces = part["quantity"].as_i64().unwrap();
+    let trips_fen = number(&price["transportFen"]);
+    let unit_fen = (number(&price["totalFen"]) - trips_fen + 5) / 10;
+    assert!(trips_fen > 0, "{price}");
+
+    assert_eq!(number(&part["piecePriceFen"]), unit_fen);
+    assert_eq!(number(&part["workFen"]), unit_fen * pieces);
+    assert_eq!(number(&part["tripsFen"]), (trips_fen * pieces + 5) / 10, "{part}");
+
+    let sum = |fields: &[&str]| fields.iter().map(|field| number(&part[field])).sum::<i64>();
+    assert_eq!(sum(&["workFen", "tripsFen", "differenceFen"]), sum(&["earlierFen", "amountFen"]));
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_part_keeps_one_line_across_months_and_a_remake() {
     let cluster = Cluster::start(1).await;
     let [operator, buyer, acme, beta, _] = found(&cluster, 0, 120).await;
     let mut order = shaft(&["lathe", "mill"]);
     order["details"] = json!({ "part": "法兰" });
-    book(&buyer, &order).await;
+    let price = book(&buyer, &order).await["promise"]["price"].take();
 
     make(&acme).await;
     let month = statement(&buyer, &json!("")).await["month"].take();
@@ -47,6 +62,7 @@ async fn a_part_keeps_one_line_across_months_and_a_remake() {
     answer(&buyer, "INSPECT_PARTS", "REJECT_PARTS", json!({ "pieces": 2, "text": "too wide" })).await.ok();
     answer(&beta, "ANSWER_REJECTION", "REMAKE", json!({})).await.ok();
     assert_eq!(current_part(&buyer).await["quantity"], 8);
+    check_amounts(&current_part(&buyer).await, &price);
 
     answer(&buyer, "SEND", "SEND", json!({})).await.ok();
     make(&acme).await;
@@ -57,6 +73,7 @@ async fn a_part_keeps_one_line_across_months_and_a_remake() {
         [10, 10, 2]
     );
     assert_eq!(part["earlierFen"], unfinished["amountFen"]);
+    check_amounts(&part, &price);
     assert_eq!(number(&part["unitPriceFen"]), (charges(&buyer).await + 5) / 10);
     assert_eq!(statement(&buyer, &month).await["parts"][0], unfinished);
 }

@@ -6,6 +6,8 @@ mod journal;
 pub mod kinds;
 pub mod labels;
 mod page;
+#[doc(hidden)]
+pub mod part_amounts;
 mod sheets;
 
 pub use advice::payment_details;

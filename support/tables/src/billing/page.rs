@@ -1,5 +1,6 @@
 //! A statement as a self-contained A4 page in Chinese and English. It has no scripts; all data is escaped.
 
+use super::part_amounts::{self, AmountColumn};
 use super::{advice, decimal, kinds, labels, local_time};
 use crate::write::{Language, bilingual};
 use millpool_messages::msg;
@@ -169,48 +170,62 @@ fn lines(statement: &Statement) -> String {
             .into_iter()
             .chain(has_fees.then_some(line.fee_fen))
             .chain([line.paid_fen]);
-        cells.extend(amounts.map(|fen| if fen == 0 { "–".to_owned() } else { decimal(fen, 2) }));
+        cells.extend(amounts.map(money));
         (cells, details(&item, line.detail.as_ref(), statement.utc_offset_s))
     });
     table("lines", &columns, 4, rows)
 }
 
-fn part_cells(part: &StatementPart) -> Vec<String> {
-    let mut notes: Vec<_> = part.deliveries.iter().map(|note| escape(&note.number).into_owned()).collect();
-    if part.pieces_unsent > 0 {
-        let label = both(bilingual(msg!("label-billed-unsent", "Not sent yet")));
-        notes.push(format!("<b class=provisional>{label} {}</b>", part.pieces_unsent));
-    }
-    let money = |fen: Option<i64>| fen.map_or("–".to_owned(), |fen| decimal(fen, 2));
-
-    vec![
-        text(&part.reference),
-        text(&part.part),
-        escape(&part.booking_id).into_owned(),
-        notes.join("<br>"),
-        part.quantity.to_string(),
-        money(part.piece_price_fen),
-        money(Some(part.delivery_fen).filter(|fen| *fen != 0)),
-        money(Some(part.adjustments_fen).filter(|fen| *fen != 0)),
-        money(Some(part.earlier_fen).filter(|fen| *fen != 0)),
-        money(Some(part.amount_fen)),
-    ]
+fn money(fen: i64) -> String {
+    if fen == 0 { "–".to_owned() } else { decimal(fen, 2) }
 }
 
-fn parts(statement: &Statement) -> String {
-    let columns = [
+/// A part's cells, and its delivery notes to stand below them.
+fn part_row(part: &StatementPart, amounts: &[AmountColumn]) -> (Vec<String>, String) {
+    let name = if part.part.is_empty() { &part.booking_id } else { &part.part };
+    let mut cells = vec![
+        text(&part.reference),
+        text(name),
+        part.quantity.to_string(),
+        money(part.piece_price_fen.unwrap_or(0)),
+    ];
+    cells.extend(amounts.iter().map(|column| money((column.fen)(part))));
+
+    let mut notes = String::new();
+    if !part.deliveries.is_empty() {
+        let label = both(bilingual(msg!("label-billed-notes", "Delivery notes")));
+        let numbers: Vec<_> = part.deliveries.iter().map(|note| note.number.as_str()).collect();
+        notes += &format!("<span>{label} {}</span>", escape(numbers.join(", ")));
+    }
+    if part.pieces_unsent > 0 {
+        let label = both(bilingual(msg!("label-billed-unsent", "Not sent yet")));
+        notes += &format!("<b class=provisional>{label} {}</b>", part.pieces_unsent);
+    }
+    (cells, notes)
+}
+
+fn parts(parts: &[StatementPart]) -> String {
+    let mut amounts = part_amounts::used_by(parts);
+    amounts.push(AmountColumn {
+        label: bilingual(msg!("label-billed-amount", "This month")),
+        fen: |part| part.amount_fen,
+    });
+
+    let mut columns = vec![
         bilingual(msg!("label-billed-purchase", "Purchase number")),
         bilingual(msg!("label-billed-part", "Part")),
-        bilingual(msg!("label-page-booking", "Booking")),
-        bilingual(msg!("label-billed-notes", "Delivery notes")),
         bilingual(msg!("label-billed-quantity", "Quantity")),
         bilingual(msg!("label-billed-unit-price", "Unit price")),
-        bilingual(msg!("label-billed-delivery", "Delivery charge")),
-        bilingual(msg!("label-billed-adjustments", "Late credits and fees")),
-        bilingual(msg!("label-billed-earlier", "Billed earlier")),
-        bilingual(msg!("label-billed-amount", "This month")),
     ];
-    table("parts", &columns, 4, statement.parts.iter().map(|part| (part_cells(part), String::new())))
+    let mut totals = vec![String::new(); columns.len()];
+    totals[0] = both(bilingual(msg!("label-page-total", "Total")));
+    for column in &amounts {
+        columns.push(column.label);
+        totals.push(money(parts.iter().map(column.fen).fold(0, i64::saturating_add)));
+    }
+
+    let rows = parts.iter().map(|part| part_row(part, &amounts));
+    table("parts", &columns, 2, rows.chain([(totals, String::new())]))
 }
 
 fn bookings(statement: &Statement) -> String {
@@ -296,7 +311,7 @@ pub fn page(statement: &Statement) -> String {
         body += &format!(
             "<h2>{}</h2>\n{}",
             both(bilingual(msg!("label-billed-parts", "Parts"))),
-            parts(statement)
+            parts(&statement.parts)
         );
     }
     body.extend(statement.advice.as_ref().map(|advice| payment(statement, advice)));

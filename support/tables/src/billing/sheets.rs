@@ -1,6 +1,6 @@
 //! Statements and settlements as spreadsheets. A CSV file has the first sheet only, so its rows repeat the month and status.
 
-use super::{advice, kinds, labels, local_time, percent};
+use super::{advice, kinds, labels, local_time, part_amounts, percent};
 use crate::export::{blank, ratio};
 use crate::write::{Format, Language, Table, Value, bilingual, workbook};
 use millpool_messages::msg;
@@ -196,11 +196,7 @@ fn part(part: &StatementPart, statement: &Statement, language: Language) -> Row 
     row.extend(heading(statement, language));
 
     // Columns are added last, so that saved formulas keep their references.
-    row.push((bilingual(msg!("label-billed-delivery", "Delivery charge")), ratio(part.delivery_fen, 100)));
-    row.push((
-        bilingual(msg!("label-billed-adjustments", "Late credits and fees")),
-        ratio(part.adjustments_fen, 100),
-    ));
+    row.extend(part_amounts::all().map(|column| (column.label, ratio((column.fen)(part), 100))));
     row
 }
 

@@ -4,7 +4,7 @@ use crate::clock;
 use calamine::{Data, Reader as _, Xlsx};
 use millpool_proto::v1::{
     Assignment, DispatchNotice, EntryKind, GetPlanResponse, LedgerItem, OwnOrder, OwnOrderView, OwnPieces,
-    OwnStep, OwnStepView, PlanEntry, Statement, StatementLine,
+    OwnStep, OwnStepView, PlanEntry, Statement, StatementLine, StatementPart,
 };
 use millpool_tables::write::{Format, Language};
 use millpool_tables::{billing, export};
@@ -41,6 +41,32 @@ fn every_form_of_a_statement_gives_the_cause_of_a_line_without_evidence() {
     let mut workbook = Xlsx::new(Cursor::new(file(Format::Xlsx))).expect("a workbook");
     let lines = workbook.worksheet_range_at(0).expect("a sheet").expect("readable");
     assert!(lines.used_cells().any(|(.., cell)| *cell == Data::String(note.into())));
+}
+
+#[test]
+fn a_parts_amounts_have_columns_that_add_up() {
+    let part = StatementPart {
+        quantity: 20,
+        piece_price_fen: Some(1_842),
+        work_fen: 36_840,
+        delivery_fen: 6_000,
+        trips_fen: 1_500,
+        late_credit_fen: -260,
+        difference_fen: -7,
+        earlier_fen: 10_000,
+        amount_fen: 34_073,
+        ..Default::default()
+    };
+    let statement = Statement { parts: vec![part], ..Default::default() };
+
+    let csv = billing::statement_parts(&statement, Language::English, Format::Csv).expect("a file");
+    let csv = String::from_utf8(csv).expect("text");
+    assert!(csv.contains(",20,18.42,100,340.73,"), "{csv}");
+    assert!(csv.trim_end().ends_with(",368.4,75,0,0,-2.6,0,-0.07"), "{csv}");
+
+    let cells = ["18.42", "368.40", "75.00", "-2.60", "-0.07", "-100.00", "340.73"];
+    let row: String = cells.map(|cell| format!("<td class=number>{cell}</td>")).concat();
+    assert!(billing::page(&statement).contains(&row));
 }
 
 #[test]

@@ -23,15 +23,19 @@ export function OrderTotals({ statement }: { statement: Statement }): ReactNode 
   const hasEnergy = statement.bookings.some((row) => row.energyWh !== 0n);
   if (!hasEnergy) return null;
 
+  const parts = new Map(statement.parts.map(({ bookingId, part }) => [bookingId, part]));
+  const nameOf = ({ bookingId, reference }: BookingTotals): string =>
+    joined(reference, parts.get(bookingId) || bookingId);
+
   const columns: Column<BookingTotals>[] = [
     {
       title: t('Order', '订单'),
-      cell: ({ bookingId, reference }) =>
+      cell: (row) =>
         role === Role.MEMBER ? (
-          <span className="billing-text">{joined(reference, bookingId)}</span>
+          <span className="billing-text">{nameOf(row)}</span>
         ) : (
-          <Link className="billing-text" to={`/orders/${bookingId}`}>
-            {joined(reference, bookingId)}
+          <Link className="billing-text" to={`/orders/${row.bookingId}`}>
+            {nameOf(row)}
           </Link>
         ),
       total: () => t('Total', '合计'),

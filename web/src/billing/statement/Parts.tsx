@@ -11,45 +11,36 @@ import { SearchBox } from '../../ui/SearchBox';
 import { Section } from '../../ui/Section';
 import { amountColumn } from '../Amount';
 import { Lines } from '../lines/Lines';
+import { extrasOf } from './partAmounts';
 import { accountWords } from './words';
 
 function titleOf({ reference, part, bookingId }: StatementPart): string {
   return joined(reference, part) || bookingId;
 }
 
-function Deliveries({ part: { deliveries, piecesUnsent } }: { part: StatementPart }): ReactNode {
-  const t = useT();
-  return (
-    <>
-      {deliveries.map(({ number, pieces }) => (
-        <div key={number}>{t(`${number} (${pieces} pcs)`, `${number}（${pieces} 件）`)}</div>
-      ))}
-      {piecesUnsent > 0 && (
-        <Pill tone="warning">{t(`${piecesUnsent} not sent yet`, `${piecesUnsent} 件尚未发货`)}</Pill>
-      )}
-    </>
-  );
-}
-
 /** On a phone, this cell also holds the columns that do not fit. */
 function PartCell({ part, buyer }: { part: StatementPart; buyer?: string }): ReactNode {
   const t = useT();
   const { money } = useFormat();
-  const { quantity, piecePriceFen, deliveryFen, adjustmentsFen, earlierFen } = part;
+  const { quantity, piecePriceFen, workFen, deliveries, piecesUnsent } = part;
+  const work = piecePriceFen === undefined ? t('Subtotal', '货款') : `${quantity} × ${money(piecePriceFen)} =`;
+  const notes = deliveries.map(({ number, pieces }) => t(`${number} (${pieces} pcs)`, `${number}（${pieces} 件）`));
 
   return (
-    <div className="billing-text">
+    <div className="billing-text billed-part">
       {titleOf(part)}
-      <div className="small-print">{joined(titleOf(part) !== part.bookingId && part.bookingId, buyer)}</div>
       <div className="phone-only muted">
-        {piecePriceFen !== undefined && <div>{`${quantity} ${t('pcs', '件')} × ${money(piecePriceFen)}`}</div>}
-        {deliveryFen !== 0n && <div>{`${t('Delivery charge', '送货费')} ${money(deliveryFen)}`}</div>}
-        {adjustmentsFen !== 0n && (
-          <div>{`${t('Late credits and fees', '延期赔偿及改单费')} ${money(adjustmentsFen)}`}</div>
-        )}
-        {earlierFen !== 0n && <div>{`${t('Billed earlier', '往月已计')} ${money(earlierFen)}`}</div>}
-        <Deliveries part={part} />
+        {workFen !== 0n && <div>{`${work} ${money(workFen)}`}</div>}
+        {extrasOf([part], t).map(({ title, fenOf }) => (
+          <div key={title}>{`${title} ${money(fenOf(part))}`}</div>
+        ))}
       </div>
+      <div className="small-print">
+        {joined(buyer, notes.length > 0 && t('Delivery note ', '送货单 ') + notes.join(t(', ', '、')))}
+      </div>
+      {piecesUnsent > 0 && (
+        <Pill tone="warning">{t(`${piecesUnsent} not sent yet`, `${piecesUnsent} 件尚未发货`)}</Pill>
+      )}
     </div>
   );
 }
@@ -74,17 +65,17 @@ export function Parts({ statement }: { statement: Statement }): ReactNode {
     );
   }
 
-  function columnIfAny(title: string, fenOf: (part: StatementPart) => bigint): Column<StatementPart>[] {
-    return parts.some((part) => fenOf(part) !== 0n) ? [amountColumn(title, fenOf, true)] : [];
-  }
-
+  const extras = extrasOf(parts, t);
+  const amounts =
+    extras.length > 0
+      ? [{ title: t('Subtotal', '货款'), fenOf: (part: StatementPart) => part.workFen }, ...extras]
+      : [];
   const columns: Column<StatementPart>[] = [
     {
       title: t('Purchase and part', '采购单号与图号'),
       cell: (part) => <PartCell part={part} buyer={buyerOf(part)} />,
       total: () => (search ? t('Total of the matches', '筛选结果合计') : t('Total', '合计')),
     },
-    { title: t('Delivery notes', '送货单号'), isExtra: true, cell: (part) => <Deliveries part={part} /> },
     { title: t('Quantity', '数量'), isExtra: true, isFigure: true, cell: (part) => part.quantity || '–' },
     {
       title: t('Unit price', '单价'),
@@ -92,9 +83,7 @@ export function Parts({ statement }: { statement: Statement }): ReactNode {
       isFigure: true,
       cell: ({ piecePriceFen }) => (piecePriceFen === undefined ? '–' : format.money(piecePriceFen)),
     },
-    ...columnIfAny(t('Delivery charge', '送货费'), (part) => part.deliveryFen),
-    ...columnIfAny(t('Late credits and fees', '延期赔偿及改单费'), (part) => part.adjustmentsFen),
-    ...columnIfAny(t('Billed earlier', '往月已计'), (part) => part.earlierFen),
+    ...amounts.map(({ title, fenOf }) => amountColumn(title, fenOf, true)),
     amountColumn(accountWords(account.kind, t).amount, (part) => part.amountFen),
     {
       title: t('Action', '操作'),
@@ -122,6 +111,14 @@ export function Parts({ statement }: { statement: Statement }): ReactNode {
       }
     >
       <PlainTable label={title} columns={columns} rows={parts.filter(isFound)} />
+      {parts.some(({ differenceFen }) => differenceFen !== 0n) && (
+        <p className="billing-note">
+          {t(
+            'The difference is the rounding of the unit price, and work that cost less than quoted.',
+            '差额为单价的舍入尾差，以及实际费用低于报价的部分。',
+          )}
+        </p>
+      )}
       {otherFen !== 0n && (
         <p className="billing-note">{t(`Entries without an order add ${other}.`, `另有不属于订单的账目 ${other}。`)}</p>
       )}

@@ -1,4 +1,4 @@
-import { PrinterOutlined, SafetyCertificateOutlined } from '@ant-design/icons';
+import { PrinterOutlined } from '@ant-design/icons';
 import { useQuery } from '@tanstack/react-query';
 import { Button } from 'antd';
 import { type ReactNode, useState } from 'react';
@@ -14,9 +14,9 @@ import { SearchBox } from '../../ui/SearchBox';
 import { Section } from '../../ui/Section';
 import { accountKey, type AccountRef, CompanyNames, isCompany } from '../accounts';
 import { billingService } from '../api';
-import { ExportDialog } from '../audit/ExportDialog';
+import { Verification } from '../audit/Verification';
 import { monthName, useStamp } from '../dates';
-import { Download, downloadUrl } from '../Download';
+import { Download, downloadUrl, statementQuery } from '../Download';
 import { Lines } from '../lines/Lines';
 import { inCapitals } from '../money';
 import { Advice } from './Advice';
@@ -32,8 +32,7 @@ interface Props {
 
 function Files({ account, month }: Props): ReactNode {
   const t = useT();
-  const [isExporting, setExporting] = useState(false);
-  const query = { month, [account.kind === AccountKind.BUYER ? 'buyer' : 'member']: account.id };
+  const query = statementQuery(account, month);
   return (
     <>
       <Button
@@ -50,10 +49,6 @@ function Files({ account, month }: Props): ReactNode {
       <Download file="statement.csv" query={query}>
         CSV
       </Download>
-      <Button icon={<SafetyCertificateOutlined aria-hidden />} onClick={() => setExporting(true)}>
-        {t('Verifiable export', '可验证导出')}
-      </Button>
-      {isExporting && <ExportDialog query={query} onClose={() => setExporting(false)} />}
     </>
   );
 }
@@ -152,6 +147,7 @@ export function StatementView({ account, month }: Props): ReactNode {
               <Entries key={month} statement={statement} />
             )}
             {isCompany(account) && statement.bookings.length > 0 && <OrderTotals statement={statement} />}
+            {isCompany(account) && <Verification account={account} month={month} />}
           </div>
         </CompanyNames>
       )}

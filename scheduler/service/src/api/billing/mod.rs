@@ -5,6 +5,7 @@ pub(super) mod details;
 pub(super) mod disputes;
 pub(super) mod months;
 mod old_notes;
+mod part_amounts;
 mod parts;
 pub(super) mod postings;
 pub(super) mod receivables;

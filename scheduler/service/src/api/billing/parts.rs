@@ -1,11 +1,11 @@
-//! One statement line per part. It follows from the log, so it outlives the booking.
+//! One statement line per part. All but its agreed price follows from the log, and outlives the booking.
 
+use super::details::Details;
+use super::part_amounts::{AgreedPrice, Amounts};
 use super::*;
 use millpool_alliance::BookingId;
 use millpool_alliance::ledger::Kind;
-use millpool_alliance::ledger::detail::{
-    Annotation, BilledPart, ChargeKind, DeliveryNote, EntryDetail, Fact,
-};
+use millpool_alliance::ledger::detail::{Annotation, BilledPart, DeliveryNote, EntryDetail, Fact};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A machining charge that stands.
@@ -39,9 +39,7 @@ struct Folded {
     detail: Option<EntryDetail>,
     buyer_id: String,
     earlier_fen: i64,
-    delivery_fen: i64,
-    /// By entry.
-    adjustments_fen: BTreeMap<u64, i64>,
+    amounts: Amounts,
     lots: BTreeMap<u32, Lot>,
     /// By transfer.
     sent: BTreeMap<u32, Sent>,
@@ -54,13 +52,14 @@ pub(super) fn of(
     month: Month,
     bookings: &[v1::BookingTotals],
     history: &[Record],
+    details: &Details,
 ) -> Vec<v1::StatementPart> {
     let mut all = BTreeMap::<BookingId, Folded>::new();
     for record in history {
         if let Body::Entry(entry) = &record.body
             && let Some(id) = entry.item.booking
         {
-            all.entry(id).or_default().add_entry(entry, account, month);
+            all.entry(id).or_default().add_entry(entry, details, account, month);
         } else if let Some(annotation) = Annotation::of(record) {
             all.entry(annotation.lot.whole()).or_default().add_fact(annotation, account);
         }
@@ -77,21 +76,17 @@ pub(super) fn of(
                 folded.add_fact(note, account);
             }
         }
-        Some(folded.line(totals, account))
+
+        let mut line = folded.line(totals, account);
+        let agreed = account.is_buyer().then(|| AgreedPrice::of(state, id));
+        folded.amounts.split(&mut line, agreed.flatten());
+        Some(line)
     };
     bookings.iter().filter_map(line).collect()
 }
 
-/// Whether an entry is a late credit or a fee, and so no part of the price of a piece.
-fn is_adjustment(kind: Kind, detail: Option<EntryDetail>) -> bool {
-    use ChargeKind::{BoughtBlanks, LateShare, MaterialFee};
-
-    matches!(kind, Kind::LateCredit | Kind::CancellationFee | Kind::AmendmentFee | Kind::CancellationRefund)
-        || matches!(detail, Some(EntryDetail::Cause(LateShare | BoughtBlanks | MaterialFee)))
-}
-
 impl Folded {
-    fn add_entry(&mut self, entry: &LedgerEntry, account: &Account, month: Month) {
+    fn add_entry(&mut self, entry: &LedgerEntry, details: &Details, account: &Account, month: Month) {
         let item = &entry.item;
         let detail = self.detail.take();
         let lot = self.lots.entry(item.lot).or_default();
@@ -100,12 +95,7 @@ impl Folded {
         }
 
         let Some(line) = wire::line(entry, account).filter(|_| entry.month <= month) else { return };
-        let is_reversed = item.kind == Kind::Reversal && self.adjustments_fen.contains_key(&item.refers_to);
-        if is_reversed || is_adjustment(item.kind, detail) {
-            self.adjustments_fen.insert(entry.id, line.amount_fen);
-        } else if detail == Some(EntryDetail::Line(ChargeKind::Delivery)) {
-            self.delivery_fen += line.amount_fen;
-        }
+        self.amounts.add(entry, details.get(entry.id).unwrap_or_default(), line.amount_fen);
 
         if entry.month < month {
             self.earlier_fen += line.amount_fen;
@@ -124,6 +114,7 @@ impl Folded {
             // With a detail it is a refund or damages, and the lot stands.
             (Kind::LostLotCredit, _) if detail.is_none() => {
                 lot.charged.clear();
+                self.amounts.write_off(item.lot);
                 lot.lost_transfers.extend(self.sent.keys());
             }
             _ => {}
@@ -162,8 +153,6 @@ impl Folded {
             buyer_id: self.buyer_id.clone(),
             amount_fen: totals.amount_fen,
             earlier_fen: self.earlier_fen,
-            delivery_fen: self.delivery_fen,
-            adjustments_fen: self.adjustments_fen.values().sum(),
             ..Default::default()
         };
 
@@ -179,13 +168,6 @@ impl Folded {
             line.quantity += pieces;
             line.deliveries.extend(deliveries);
         }
-
-        let quantity = i64::from(line.quantity);
-        let per_piece = |fen: i64| (fen + quantity / 2).checked_div_euclid(quantity);
-        let all_fen = line.earlier_fen + line.amount_fen;
-
-        line.unit_price_fen = per_piece(all_fen);
-        line.piece_price_fen = per_piece(all_fen - line.delivery_fen - line.adjustments_fen);
         line
     }
 

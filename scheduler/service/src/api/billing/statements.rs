@@ -18,10 +18,12 @@ pub(crate) async fn get_statement(
         let (account, month) = (books.account(request.account)?, books.month(&request.month)?);
         let mut statement = books.statement(&account, month)?;
         let history = books.history(statement.lines.iter().flat_map(|line| &line.item))?;
-        Details::of(&history).add_to(&mut statement.lines);
+        let details = Details::of(&history);
+        details.add_to(&mut statement.lines);
 
         if !account.id().is_empty() {
-            statement.parts = parts::of(&books.state, &account, month, &statement.bookings, &history);
+            statement.parts =
+                parts::of(&books.state, &account, month, &statement.bookings, &history, &details);
             let gross = books.state.with_input_vat();
             statement.advice = Some(receivables::advice(&gross, &account, month, &statement));
             statement.invoice = invoice(&gross, &account, month, &statement);

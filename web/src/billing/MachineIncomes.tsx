@@ -1,17 +1,17 @@
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import type { GetMachineIncomeResponse, MachineIncome } from '../../gen/millpool/v1/billing_pb';
-import { useT } from '../../i18n';
-import { useFormat } from '../../lib/format';
-import { SERIES_COLORS } from '../../shell/theme';
-import { Chart } from '../../ui/Chart';
-import { Figures } from '../../ui/Figures';
-import { Loaded } from '../../ui/Loaded';
-import { type Column, PlainTable } from '../../ui/PlainTable';
-import { Section } from '../../ui/Section';
-import { amountColumn } from '../Amount';
-import { billingService } from '../api';
-import { sum } from '../money';
+import type { GetMachineIncomeResponse, MachineIncome } from '../gen/millpool/v1/billing_pb';
+import { useT } from '../i18n';
+import { useFormat } from '../lib/format';
+import { SERIES_COLORS } from '../shell/theme';
+import { Chart } from '../ui/Chart';
+import { Figures } from '../ui/Figures';
+import { Loaded } from '../ui/Loaded';
+import { type Column, PlainTable } from '../ui/PlainTable';
+import { Section } from '../ui/Section';
+import { amountColumn } from './Amount';
+import { billingService } from './api';
+import { sum } from './money';
 
 const BARS_MAX = 20;
 
