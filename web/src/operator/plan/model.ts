@@ -57,7 +57,7 @@ function barOf(entry: PlanEntry, data: PlanData, row: number, open: Span[], labe
     row,
     labels,
     isTentative: data.held.has(entry.bookingId),
-    pauses: pausesIn(span, open, data.readAtS),
+    pauses: pausesIn(span, open, { start: data.readAtS, end: Infinity }),
   };
 }
 

@@ -6,7 +6,7 @@ import { GanttChart } from '../../gantt/GanttChart';
 import type { LegendItem } from '../../gantt/Legend';
 import type { Bar, Row, Span } from '../../gantt/model';
 import { INK, STATES } from '../../gantt/palette';
-import { pauseText, secondsDuring } from '../../gantt/pauses';
+import { pauseText } from '../../gantt/pauses';
 import type { BoardBar, BoardMachine } from '../../gen/millpool/v1/own_work_pb';
 import { type Translate, useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
@@ -51,8 +51,7 @@ function BarFacts({ bar, drawn, row, board }: FactsProps): ReactNode {
 
   const running = bar.isAssumed ? STATES.assumed : STATES.running;
   const pieces = piecesToMake(bar);
-  const overtimeS = bar.isOwn ? secondsDuring(drawn, row.overtime) : 0;
-  const overtime = format.duration(overtimeS);
+  const usesOvertime = bar.isOwn && row.overtime?.some(({ start, end }) => start < drawn.end && end > drawn.start);
 
   return (
     <div>
@@ -77,7 +76,7 @@ function BarFacts({ bar, drawn, row, board }: FactsProps): ReactNode {
           bar.isOwn && t(`${pieces} pcs`, `${pieces} 件`),
           madeText(bar, Boolean(board.plant?.reportsProgress), t),
           bar.dueS > 0n && `${t('due', '交期')} ${format.date(bar.dueS)}`,
-          overtimeS > 0 && t(`${overtime} of overtime`, `加班 ${overtime}`),
+          usesOvertime && t('with overtime', '含加班'),
           pauseText(drawn, t),
           constraintsText(bar, t),
         )}

@@ -56,6 +56,7 @@ test('each run of a split step has a key that outlasts a move, and overtime is o
 const between = (start: number, end: number) => ({ startS: BigInt(start), endS: BigInt(end) });
 const running = { isOwn: true, running: true, isAssumed: true, window: between(1, 9) };
 const shop = create(GetPlanningBoardResponseSchema, {
+  window: between(0, 24),
   machines: [
     {
       machine: { id: 'lathe', name: 'Lathe' },

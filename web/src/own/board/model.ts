@@ -96,6 +96,9 @@ export function buildModel(board: GetPlanningBoardResponse, details: Details, fi
   const machines = byName(board.machines.filter(isShown));
   const working = machines.map((machine) => machine.working.map(spanOf));
   const lent = machines.map((machine) => machine.lent.map(spanOf));
+  // The board has working time only for its period, and none for the past.
+  const period = spanOf(board.window);
+  const known = { ...period, start: Math.max(period.start, Number(board.nowS)) };
   const machineRows = [...machines.keys()];
   const machineIds = machines.map(({ machine }) => machine!.id);
   const rowOf = new Map(machineIds.map((id, row) => [id, row]));
@@ -124,7 +127,7 @@ export function buildModel(board: GetPlanningBoardResponse, details: Details, fi
       isPinned: source.pinned,
       isTentative: !source.id || (source.running && source.isAssumed),
       isFaded: !isFound(source),
-      pauses: pausesIn(span, source.isOwn ? working[row]! : lent[row]!, Number(board.nowS)),
+      pauses: pausesIn(span, source.isOwn ? working[row]! : lent[row]!, known),
       targets: isMovable ? machineRows : [],
       eligible: source.eligibleMachineIds.flatMap((id) => rowOf.get(id) ?? []),
     };
