@@ -22,6 +22,7 @@ export const MOVED = new Map([
   ['buyer#book-a-part', 'buyers/guide#buy-parts'],
   ['buyer#buy-several-parts', 'buyers/guide#buy-parts'],
   ['buyer#command-line', 'programmers/cli'],
+  ['buyers/purchases#ask-plants-for-times', 'buyers/purchases#ask-plants-for-prices'],
   ['buyer#一次采购多个零件', 'buyers/guide#buy-parts'],
   ['buyer#命令行', 'programmers/cli'],
   ['buyer#询价与复购', 'buyers/guide#ask-plants-for-prices'],
