@@ -111,7 +111,7 @@ test('a member corrects its times and sees its income', async ({ page }) => {
   await expect(row(page, 'LATHE 3')).toContainText('¥190.00');
 });
 
-test('a buyer reads the evidence, disputes a line and compares with owning', async ({ page }) => {
+test('a buyer reads the evidence and disputes a line', async ({ page }) => {
   await openAs(page, cluster, BUYER, `/orders/${bookingId}`);
   await page.getByText('Itemised bill').click();
   await expect(region(page, 'Split across members').getByRole('term')).toHaveText([
@@ -126,21 +126,6 @@ test('a buyer reads the evidence, disputes a line and compares with owning', asy
   await page.getByLabel('What is wrong?').fill('调机时间重复计算');
   await confirm(page, 'Send dispute');
   await expect(row(page, 'Corrected')).toContainText('In dispute');
-
-  await page.getByRole('link', { name: 'Billing' }).click();
-  await openTab(page, 'Share or own');
-  await expect(figure(page, 'Sharing costs')).toContainText('less');
-  const inputs = {
-    'Purchase price': '0',
-    Staff: '10万',
-    Power: '50',
-    'Price of a shared': '150',
-    'Hours used': '2000',
-  };
-  for (const [label, text] of Object.entries(inputs)) await page.getByLabel(label).fill(text);
-  await expect(figure(page, 'Sharing costs')).toHaveText('50% more');
-  await page.reload();
-  await expect(figure(page, 'Break-even')).toHaveText('1,000 h/year');
 });
 
 test('the member answers the dispute from its to-do list', async ({ page }) => {
@@ -150,7 +135,8 @@ test('the member answers the dispute from its to-do list', async ({ page }) => {
   await page.getByLabel('Your answer').fill('只调机一次');
   await confirm(page, 'Send answer');
   await expect(page.getByText('只调机一次')).toBeVisible();
-  await openTab(page, 'Audit log');
+  await openTab(page, 'Statement');
+  await page.getByText('For auditors').click();
   await expect(row(page, 'Dispute answered')).toContainText(MEMBER);
 });
 
@@ -216,8 +202,9 @@ test('a buyer prints, downloads and verifies the closed statement', async ({ pag
   await expect((await printable).locator('body')).toContainText(REFERENCE);
   await (await printable).close();
 
-  await button(page, 'Verifiable export').click();
+  await page.getByText('For auditors').click();
   const kept = await download(page, 'Save checkpoint');
+  await button(page, 'Verifiable export').click();
   // The log grows, so the export needs a proof from the kept checkpoint.
   await book(cluster, await tokenOf(cluster, BUYER), { dueS: inDays(45) });
   await page.getByLabel('Kept checkpoint').setInputFiles(kept);

@@ -176,7 +176,7 @@ test('a booking whose response was lost is not repeated after a reload', async (
   await page.getByRole('button', { name: 'Book for' }).click();
   await expect.poll(buyer.bookings).toHaveLength(1);
   await page.reload();
-  await expect(page.getByRole('link', { name: 'Open the order' })).toBeVisible();
+  await expect(page.locator('.purchase-row').getByRole('heading').getByRole('link')).toBeVisible();
   await expect(page.getByRole('button', { name: /Choose|Review and book/ })).toHaveCount(0);
   expect(await buyer.bookings()).toHaveLength(1);
 });
@@ -219,7 +219,7 @@ test('a breakdown raises the at-risk alert, and the list can be searched and exp
   await page.getByLabel('Number, part').fill('ｐｏ-2688');
   await expect(page.getByRole('rowheader')).toHaveText(['电机端盖 PO-2688']);
   const download = page.waitForEvent('download');
-  await page.getByRole('link', { name: 'Export to Excel' }).click();
+  await page.getByRole('link', { name: 'Export' }).click();
   expect((await download).suggestedFilename()).toMatch(/\.xlsx$/);
 
   await startPurchase(page);
@@ -361,7 +361,7 @@ test('one list has the booked and unbooked parts of an order number, and finance
     .savePurchase({ requestId: id(), purchase: { number: 'PO-2701', rows } });
   const plate = await book(cluster, buyer.token, line('转接板'));
   const sleeve = await book(cluster, buyer.token, line('轴承套'));
-  await cluster.client(BookingService, buyer.token).cancel({ requestId: id(), bookingId: sleeve.id });
+  await cluster.client(BookingService, buyer.token).cancelBooking({ requestId: id(), bookingId: sleeve.id });
 
   await openAs(page, cluster, buyer.login, '/orders?status=cancelled');
   await expect(page).toHaveURL(/\/purchases\?status=cancelled$/);

@@ -53,13 +53,8 @@ test('the bills of a buyer and a member', async ({ page, start }) => {
   await page.getByText('Itemised bill').click();
   await button(row(page, 'Corrected'), 'Details').click();
   await audit(page, 'evidence', 'buyer /orders/:id', page.getByRole('dialog').getByText('1 h 43 min'));
-  await visit(page, '/billing?tab=worth');
-  await audit(
-    page,
-    'ownership',
-    'buyer /billing',
-    page.getByRole('group', { name: 'Sharing costs' }).getByText('less'),
-  );
+  await visit(page, '/billing');
+  await audit(page, 'buyer-statement', 'buyer /billing', row(page, 'PO-2701'));
   await visit(page, `/orders/${open.id}`);
   await button(page, 'Amend').click();
   await page.getByLabel('Quantity').fill('2');
@@ -76,7 +71,7 @@ test('the bills of a buyer and a member', async ({ page, start }) => {
   await expect(row(page, 'Corrected')).toContainText('按车间记录更正');
   await audit(page, 'statement', 'plant /billing', page.getByRole('region', { name: 'To invoice' }).getByText('13%'));
   await disputeAndAnswer();
-  await openTab(page, 'Audit log');
+  await page.getByText('For auditors').click();
   await audit(page, 'own-audit-log', 'plant /billing', row(page, 'Dispute answered'));
 });
 

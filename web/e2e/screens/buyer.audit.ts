@@ -84,8 +84,8 @@ test('orders that are held, amended, short or at risk', async ({ page, start }) 
     case: 'down',
     value: { reason: '主轴故障', expectedUntilS: inDays(10) },
   });
-  await visit(page, '/orders');
-  await audit(page, 'orders', 'buyer /orders', row(page, 'days late'));
+  await visit(page, '/purchases');
+  await audit(page, 'orders', 'buyer /purchases', row(page, 'days late'));
   await visit(page, `/orders/${atRisk.id}`);
   await audit(page, 'order-at-risk', 'buyer /orders/:id', 'What would help');
 });

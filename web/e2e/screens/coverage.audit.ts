@@ -15,6 +15,7 @@ const WITHOUT_SCREEN = [
   'plant /jobs',
   'plant /enquiries',
   'buyer /planning',
+  'buyer /orders',
   'buyer /quote',
   'buyer /basket',
   'buyer /parts',

@@ -15,7 +15,7 @@ test('the manual', async ({ page, start }) => {
   await expect(title(page, 'Page not found')).toBeVisible();
 
   await seedRules(cluster);
-  await openAs(page, cluster, BUYER, '/orders?q=shaft');
+  await openAs(page, cluster, BUYER, '/purchases?q=shaft');
   await expect(page.getByRole('navigation', { name: 'Main' })).toBeVisible();
   await follow('Help');
   await expect(page.getByRole('heading', { name: 'Follow and change orders' })).toBeInViewport();
@@ -28,7 +28,7 @@ test('the manual', async ({ page, start }) => {
   await switchLanguage(page);
   await audit(page, 'help-guide', 'src /help/:folder?/:page', title(page, "Buyer's guide"));
   await follow('Close the manual');
-  await expect(page).toHaveURL(/\/orders\?q=shaft$/);
+  await expect(page).toHaveURL(/\/purchases\?q=shaft$/);
 
   // The help link leaves room for the account in the narrowest bar of each layout.
   for (const width of [360, 992]) {

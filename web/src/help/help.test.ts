@@ -60,6 +60,8 @@ test('a former address keeps its anchor unless the section moved', () => {
 });
 
 test('a tab or a subpage can have its own task', () => {
+  expect(topicOf('buyer', '/purchases?q=PO')).toBe('buyers/guide#follow-and-change-orders');
+  expect(topicOf('buyer', '/purchases/new')).toBe('buyers/guide#buy-parts');
   expect(topicOf('plant', '/plants/hall/prices')).toBe('plants/guide#price-material-and-delivery');
   expect(topicOf('operator', '/billing/buyer:a?month=2027-01&tab=disputes')).toBe('how-it-works/money#disputes');
   expect(topicOf('operator', '/billing?tab=journal')).toBe('operators/guide#close-the-month');

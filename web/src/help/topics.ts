@@ -7,6 +7,7 @@ export const TOPICS: Record<Reader, Record<string, string>> = {
     company: 'buyers/guide#get-started',
     team: 'buyers/guide#get-started',
     purchases: 'buyers/guide#buy-parts',
+    'purchases/': 'buyers/guide#follow-and-change-orders',
     quote: 'buyers/guide#buy-parts',
     basket: 'buyers/guide#buy-parts',
     quotations: 'buyers/guide#print-a-quotation',
@@ -82,5 +83,5 @@ export function topicOf(reader: Reader, address: string): string | undefined {
   const tab = new URLSearchParams(query).get('tab');
 
   const topics = new Map(Object.entries(TOPICS[reader]));
-  return topics.get(`${screen}?tab=${tab}`) ?? topics.get(`${screen}/${rest.at(-1)}`) ?? topics.get(screen);
+  return topics.get(`${screen}?tab=${tab}`) ?? topics.get(`${screen}/${rest.at(-1) ?? ''}`) ?? topics.get(screen);
 }

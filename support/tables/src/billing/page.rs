@@ -224,7 +224,10 @@ fn parts(parts: &[StatementPart]) -> String {
         totals.push(money(parts.iter().map(column.fen).fold(0, i64::saturating_add)));
     }
 
-    let rows = parts.iter().map(|part| part_row(part, &amounts));
+    let mut by_number: Vec<_> = parts.iter().collect();
+    by_number.sort_by_key(|part| &part.reference);
+
+    let rows = by_number.into_iter().map(|part| part_row(part, &amounts));
     table("parts", &columns, 2, rows.chain([(totals, String::new())]))
 }
 

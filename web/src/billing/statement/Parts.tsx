@@ -14,6 +14,8 @@ import { Lines } from '../lines/Lines';
 import { extrasOf } from './partAmounts';
 import { accountWords } from './words';
 
+const byNumber = new Intl.Collator('zh', { numeric: true });
+
 function titleOf({ reference, part, bookingId }: StatementPart): string {
   return joined(reference, part) || bookingId;
 }
@@ -51,7 +53,8 @@ export function Parts({ statement }: { statement: Statement }): ReactNode {
   const format = useFormat();
   const [search, setSearch] = useState('');
   const [opened, setOpened] = useState<StatementPart>();
-  const { parts, lines, buyerNames } = statement;
+  const { lines, buyerNames } = statement;
+  const parts = [...statement.parts].sort((a, b) => byNumber.compare(a.reference, b.reference));
   const account = statement.account!;
 
   function buyerOf({ buyerId }: StatementPart): string {

@@ -29,7 +29,7 @@ export default function PurchaseList(): ReactNode {
         <>
           <LinkButton to="/times">{t('Actual times', '实际工时')}</LinkButton>
           <Button icon={<DownloadOutlined aria-hidden />} href={exported} download>
-            {t('Export to Excel', '导出 Excel')}
+            {t('Export', '导出 Excel')}
           </Button>
         </>
       )}

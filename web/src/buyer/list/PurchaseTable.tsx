@@ -11,6 +11,8 @@ import './list.css';
 
 const LINES_AT_FIRST = 20;
 const LINES_PER_STEP = 200;
+/** The id of a purchase, quotation, booking or enquiry, which stands in for a missing order number. */
+const MILLPOOL_ID = /^([PQ]\d{8}-\d+|[bq]\d{6,})$/;
 
 export interface ShownGroup extends Omit<Group, 'lines'> {
   lines: Cells[];
@@ -25,7 +27,7 @@ function NumberCell({ group, rows }: { group: ShownGroup; rows: number }): React
   const { number, purchaseId, totalFen, orders } = group;
 
   return (
-    <th scope="rowgroup" rowSpan={rows} className="bought-number">
+    <th scope="rowgroup" rowSpan={rows} className={MILLPOOL_ID.test(number) ? 'bought-number is-id' : 'bought-number'}>
       {purchaseId ? <Link to={`/purchases/${purchaseId}`}>{number}</Link> : <span>{number}</span>}
       {orders > 1 && <div className="small-print figure">{`${t('Total', '合计')} ${format.money(totalFen)}`}</div>}
     </th>
