@@ -93,7 +93,7 @@ test('an empty server becomes an alliance that finishes an order @first', async 
     await buyer.getByLabel('Delivery address').fill('重庆市渝北区工业园 8 号');
     await buyer.getByLabel('Your order number').fill(REFERENCE);
     await buyer.getByRole('button', { name: 'Book for' }).click();
-    await expect(buyer.getByRole('heading', { level: 1 })).toHaveText(`${REFERENCE} · 法兰盘`);
+    await expect(buyer.getByRole('heading', { level: 1 })).toHaveText(REFERENCE);
     await expect(status).toHaveText('Confirmed');
     await button(buyer, 'Sent').click();
     await confirm(buyer, 'Sent');

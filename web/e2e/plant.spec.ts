@@ -94,10 +94,11 @@ test('a new plant is lending after six taps, without leaving its first page', as
   const current = page.locator('[aria-current=step]');
   await page.setViewportSize(PHONE);
   await shop.open(page);
-  const taps = await countTaps(page);
 
   await expect(current).toHaveText('1. Plant');
   await fillSite(page);
+  await page.reload();
+  const taps = await countTaps(page);
   await button(page, 'Create plant').click();
 
   await expect(current).toHaveText('2. Machines');

@@ -1,12 +1,13 @@
 import { create } from '@bufbuild/protobuf';
 import { Alert, AutoComplete, Form, Input } from 'antd';
-import type { ReactNode } from 'react';
+import { type ReactNode, useState } from 'react';
 import { usePerson } from '../../auth/session';
 import { AddressFields, addressOf, type AddressValues, addressValues } from '../../company/AddressFields';
 import { useCompany } from '../../fulfilment/api';
 import { type Plant, PlantSchema } from '../../gen/millpool/v1/capacity_pb';
 import { type Company, ReviewRule, SiteSchema } from '../../gen/millpool/v1/company_pb';
 import { useT } from '../../i18n';
+import { load, save } from '../../lib/storage';
 import { MONEY } from '../../lib/units';
 import { lackText } from '../../profile/IncompletePlants';
 import { Loaded } from '../../ui/Loaded';
@@ -93,6 +94,10 @@ interface Props {
 function LoadedForm({ plant: before, company, onClose }: Props & { company: Company }): ReactNode {
   const [t, person, [form], incomplete] = [useT(), usePerson(), Form.useForm<Values>(), useIncomplete(before?.id)];
   const stored = company.sites.find(({ plantId }) => plantId === before?.id);
+
+  // A phone may reload the page while the position is looked up in a map.
+  const storageKey = `new-plant.${person.companyId}`;
+  const [unsent] = useState(() => (before ? undefined : load<Values>('sessionStorage', storageKey)));
   const initial: Values = {
     ...addressValues(stored),
     name: before?.name ?? (company.sites.length === 0 ? person.companyName : ''),
@@ -100,6 +105,7 @@ function LoadedForm({ plant: before, company, onClose }: Props & { company: Comp
     gridRegion: before?.gridRegion ?? 'CN-CQ',
     review: stored?.review ?? (before ? ReviewRule.UNSPECIFIED : ReviewRule.NEW_PARTS),
     reviewAbove: MONEY.show(Number(stored?.reviewAboveFen ?? 0)),
+    ...unsent,
   };
   const typed = useValues(form, initial);
   const missing = missingIn(typed, before);
@@ -115,7 +121,14 @@ function LoadedForm({ plant: before, company, onClose }: Props & { company: Comp
     const reviewAboveFen = BigInt(MONEY.read(values.reviewAbove ?? '0'));
     const site = create(SiteSchema, { ...addressOf(values), review: values.review, reviewAboveFen });
     const id = await savePlant({ requestId, plant, site, before, company });
-    if (!before) choosePlant(id);
+    if (before) return;
+
+    save('sessionStorage', storageKey, undefined);
+    choosePlant(id);
+  }
+
+  function remember(): void {
+    if (!before) save('sessionStorage', storageKey, form.getFieldsValue());
   }
 
   const action = before ? t('Save', '保存') : t('Create plant', '创建工厂');
@@ -127,6 +140,7 @@ function LoadedForm({ plant: before, company, onClose }: Props & { company: Comp
       action={isDraft ? t('Save as draft', '存为草稿') : action}
       done={t('Plant saved', '工厂已保存')}
       send={send}
+      onChange={remember}
       onClose={onClose}
     >
       <NameField label={t('Plant name', '工厂名称')} />

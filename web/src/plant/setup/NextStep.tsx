@@ -115,7 +115,10 @@ export function NextStep({ isShiftsOnly }: { isShiftsOnly?: boolean }): ReactNod
         <MachinesStep hasNames={machines.data.length > 0} />
       ) : (
         <SetupPanel step="shifts">
-          <h2>{t('When do you lend them?', '什么时间共享？')}</h2>
+          <div className="plant-head">
+            <h2>{t('When do you lend them?', '什么时间共享？')}</h2>
+            {!isShiftsOnly && <LinkButton to="/machines">{t('Add more machines', '继续添加设备')}</LinkButton>}
+          </div>
           <StartLending machines={described} offers={offers.data} calendar={calendar.data} />
         </SetupPanel>
       )}
