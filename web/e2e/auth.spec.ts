@@ -170,7 +170,7 @@ test('what was typed survives an ended session and a reload', async ({ page }) =
   await openAs(page, cluster, login);
   await page.getByLabel('Quantity').fill('37');
   await update(login, PersonAction.SIGN_OUT);
-  await page.getByRole('link', { name: 'Orders' }).dispatchEvent('click');
+  await page.getByRole('link', { name: 'Billing' }).dispatchEvent('click');
   const dialog = page.getByRole('dialog', { name: 'Sign in again' });
   await expect(dialog).toBeVisible();
   await page.goBack();
@@ -194,14 +194,14 @@ test('OpenID Connect signs a known person in, and renews an ended session in a n
   providerEmail = await addBuyer('single');
   await page.goto(`${cluster.url}/orders`);
   await page.getByRole('link', { name: 'Continue with Alliance ID' }).click();
-  await expect(page.getByText('No orders yet')).toBeVisible();
+  await expect(page.getByText('No purchases yet')).toBeVisible();
 
   await update(providerEmail, PersonAction.SIGN_OUT);
-  await page.getByRole('link', { name: 'Purchases', exact: true }).dispatchEvent('click');
+  await page.getByRole('link', { name: 'Billing' }).dispatchEvent('click');
   const opened = context.waitForEvent('page');
   await page.getByRole('link', { name: 'in a new tab' }).click();
   await expect(heading(await opened, 'Your account')).toBeVisible();
   await (await opened).close();
   await expect(page.getByRole('dialog')).toBeHidden();
-  await expect(heading(page, 'Purchases')).toBeVisible();
+  await expect(heading(page, 'Billing')).toBeVisible();
 });

@@ -66,7 +66,7 @@ test.describe('in WeChat', () => {
   test.use({ userAgent: 'Mozilla/5.0 (iPhone) MicroMessenger/8.0' });
 
   test('a download points to the browser, where it follows signing in', async ({ page, context }) => {
-    await openAs(page, cluster, 'buyer@yubei.example', '/orders');
+    await openAs(page, cluster, 'buyer@yubei.example', '/purchases');
     const link = page.locator('a[download]');
     await link.click();
     await expect(page.getByRole('alert')).toContainText('Open in browser');

@@ -44,9 +44,10 @@ test('killing the leader during a booking books once, and live progress resumes 
   const [{ id: bookingId, assignments }] = bookings;
   await expect(page).toHaveURL(new RegExp(`/orders/${bookingId}$`));
 
-  // The list never polls, so only the watch can change it. Its own node restarts too, which breaks the stream.
-  await page.getByRole('link', { name: 'Orders' }).click();
-  await expect(page.getByRole('row', { name: bookingId })).toContainText('Confirmed');
+  // The list never polls its orders, so only the watch can change them. Its own node restarts too, which breaks the stream.
+  await page.getByRole('navigation').getByRole('link', { name: 'Purchases' }).click();
+  const line = page.getByRole('row').filter({ has: page.locator(`a[href="/orders/${bookingId}"]`) });
+  await expect(line).toContainText('Confirmed');
   cluster.startNode(leader);
   await cluster.kill(follower);
   await expect(page.getByText('Connection lost')).toBeVisible();
@@ -54,6 +55,6 @@ test('killing the leader during a booking books once, and live progress resumes 
   const request = { requestId: id(), machineId: assignments[0].machineId, report };
   await expect(() => cluster.client(ShopFloorService, cluster.operatorToken, other).reportWork(request)).toPass();
   cluster.startNode(follower);
-  await expect(page.getByRole('row', { name: bookingId })).toContainText('In production');
+  await expect(line).toContainText('In production');
   await expect(page.getByText('Connection lost')).toBeHidden();
 });

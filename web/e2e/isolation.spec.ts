@@ -248,7 +248,7 @@ test("pages: a buyer reaches no other company's and no other role's", async ({ p
   await openAs(page, cluster, LOGINS.buyer, `/orders/${booking.id}`);
   await expect(page.getByRole('main')).toContainText(SECRET);
   await openAs(page, cluster, LOGINS.otherBuyer);
-  await expectPages(page, ['/orders'], () => expect(page.getByRole('main')).toContainText('PO-OWN'));
+  await expectPages(page, ['/purchases'], () => expect(page.getByRole('main')).toContainText('PO-OWN'));
   await expectPages(page, [`/orders/${booking.id}`, `/sessions/${sessionId}`], isRefused);
   await expectPages(page, [`/jobs/${booking.id}`, ...OPERATOR_PAGES], isMissing);
 });

@@ -19,8 +19,8 @@ test('each role sees what was learned from finished work', async ({ page }) => {
 
   await openAs(page, cluster, BUYER, `/orders/${repeat.id}`);
   await expect(region(page, 'Summary')).toContainText(/Chance of being on time\s*95%\s*Likely completion/);
-  await page.getByRole('navigation').getByRole('link', { name: 'Orders' }).click();
-  await button(page, 'Actual times').click();
+  await page.getByRole('navigation').getByRole('link', { name: 'Purchases' }).click();
+  await page.getByRole('link', { name: 'Actual times' }).click();
   await expect(region(page, 'Parts')).toContainText(/支架 A-1.*50% longer/);
 
   await openAs(page, cluster, costlier, '/reports?tab=lost');

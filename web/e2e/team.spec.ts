@@ -67,8 +67,8 @@ test('a member also buys, is suspended after a preview, and keeps its statement'
   await openAs(page, cluster, OWNER);
   await page.getByRole('link', { name: 'Buy', exact: true }).click();
   await expect(page.getByRole('heading', { name: 'New purchase' })).toBeVisible();
-  await page.getByRole('navigation').getByRole('link', { name: 'Orders' }).click();
-  await expect(page.getByText(/No orders/)).toBeVisible();
+  await page.getByRole('navigation').getByRole('link', { name: 'Purchases' }).click();
+  await expect(page.getByText('No purchases yet')).toBeVisible();
 
   await openAs(page, cluster, OPERATOR, '/people?tab=companies');
   await choose('Suspend');

@@ -61,7 +61,7 @@ test('setup and the public pages', async ({ page, start }) => {
   await visit(page, '/purchases/new');
   await page.getByLabel('Quantity').fill('37');
   await people.updatePerson({ requestId: id(), login: BUYER, action: PersonAction.SIGN_OUT });
-  await visit(page, '/orders');
+  await visit(page, '/purchases');
   await expect(page.getByRole('dialog', { name: 'Sign in again' })).toBeVisible();
   await visit(page, '/purchases/new');
   await audit(page, 'sign-in-again', 'buyer /purchases/:id', page.getByRole('dialog', { name: 'Sign in again' }));
