@@ -40,7 +40,7 @@ export const INK = {
   overtime: '#ffd98a',
   changeover: '#ffd98a',
   alarm: '#b3261e',
-  heading: '#e1e9f3',
+  heading: '#e6e8ec',
   grid: 'rgba(16, 35, 60, 0.07)',
   line: '#d3dae3',
   text: '#1b2430',

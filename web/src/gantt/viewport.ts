@@ -4,6 +4,8 @@ export const AXIS_HEIGHT = 46;
 export const ROW_HEIGHT = 26;
 const [HOUR, DAY] = [3600, 86_400];
 const [SPAN_MIN, SPAN_MAX] = [HOUR / 2, 400 * DAY];
+/** The most time that a chart shows at first. */
+export const FIRST_SPAN_S = 3 * DAY;
 
 function clamp(value: number, least: number, most: number): number {
   return Math.max(least, Math.min(most, value));
@@ -16,7 +18,7 @@ export class Viewport {
   rows = 0;
   /** The time at the left edge, and the seconds in view. */
   start = 0;
-  span = 3 * DAY;
+  span = FIRST_SPAN_S;
   /** The row at the top edge; may be a fraction. */
   top = 0;
   rowHeight = ROW_HEIGHT;
@@ -75,7 +77,7 @@ export class Viewport {
 
   /** Shows the coming work: up to three days of it, or one on a phone. */
   showNow(now: number, workEnds = Infinity): void {
-    this.span = clamp((workEnds - now) * 1.15, 8 * HOUR, this.width < 600 ? DAY : 3 * DAY);
+    this.span = clamp((workEnds - now) * 1.15, 8 * HOUR, this.width < 600 ? DAY : FIRST_SPAN_S);
     this.start = now - this.span * 0.08;
     this.rowHeight = ROW_HEIGHT;
     this.pan(0, 0);

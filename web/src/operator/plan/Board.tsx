@@ -2,6 +2,7 @@ import { Segmented, Select } from 'antd';
 import { lazy, type ReactNode, Suspense, useEffect, useMemo, useState } from 'react';
 import { classId, useCatalogue } from '../../api/catalogue';
 import { useT } from '../../i18n';
+import { nowS } from '../../lib/clock';
 import { joined } from '../../lib/text';
 import { useParam } from '../../lib/useParam';
 import { Loading } from '../../ui/Loaded';
@@ -54,7 +55,7 @@ export function Board({ data }: { data: PlanData }): ReactNode {
     [plants, machines, catalogue],
   );
   // Rows must not change places while somebody reads them.
-  const [loads] = useState(() => loadsOf(data.plan));
+  const [loads] = useState(() => loadsOf(data.plan, nowS()));
   const model = useMemo(
     () => buildModel(data, { plant, machineClass, booking }, names, loads),
     [data, plant, machineClass, booking, names, loads],

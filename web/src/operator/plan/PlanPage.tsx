@@ -21,29 +21,31 @@ export default function PlanPage(): ReactNode {
   const machineName = namer(useMachines().data);
   const hasMachines = Boolean(query.data?.plan.rows.length);
   return (
-    <Page
-      wide
-      title={t('Pool plan', '联盟排产')}
-      hint={hasMachines && summary && <Headline summary={summary} />}
-      actions={hasMachines && <ExportButton list="plan" plant={plant} />}
-    >
-      <Loaded query={query}>
-        {(data) =>
-          hasMachines ? (
-            <div className="stack plan">
-              <Board data={data} />
-              <DisturbanceNote
-                last={data.plan.lastDisturbance}
-                nowhere={t('No machine time', '未排入设备')}
-                machineName={machineName}
-                pathOf={(lotId) => `/orders/${lotId.split('-')[0]}`}
-              />
-            </div>
-          ) : (
-            <FirstSteps />
-          )
-        }
-      </Loaded>
-    </Page>
+    <div className="plan-page">
+      <Page
+        wide
+        title={t('Pool plan', '联盟排产')}
+        hint={hasMachines && summary && <Headline summary={summary} />}
+        actions={hasMachines && <ExportButton list="plan" plant={plant} />}
+      >
+        <Loaded query={query}>
+          {(data) =>
+            hasMachines ? (
+              <div className="stack plan">
+                <Board data={data} />
+                <DisturbanceNote
+                  last={data.plan.lastDisturbance}
+                  nowhere={t('No machine time', '未排入设备')}
+                  machineName={machineName}
+                  pathOf={(lotId) => `/orders/${lotId.split('-')[0]}`}
+                />
+              </div>
+            ) : (
+              <FirstSteps />
+            )
+          }
+        </Loaded>
+      </Page>
+    </div>
   );
 }

@@ -18,10 +18,10 @@ const plan = create(GetPlanResponseSchema, {
 });
 
 function modelOf(plant: string, shown = plan) {
-  const data = { plan: shown, readAtS: 0, atRisk: new Set<string>(), held: new Set<string>() };
+  const data = { plan: shown, fromS: 0, atRisk: new Set<string>(), held: new Set<string>() };
   const names = { plant: String, machine: String, machineClass: String };
 
-  return buildModel(data, { plant, machineClass: '', booking: '' }, names, loadsOf(shown));
+  return buildModel(data, { plant, machineClass: '', booking: '' }, names, loadsOf(shown, 0));
 }
 
 const rowsOf = (plant: string) => modelOf(plant).rows.map(({ name }) => name);
@@ -36,14 +36,21 @@ test('a bar is named by its part, its reference or its id, and pauses while its 
     rows: [{ machineId: 'mill', open: [...open, { startS: 2000n, endS: 3000n }] }],
     entries: ['b1', 'b2', 'b3'].map((bookingId) => ({ machineId: 'mill', bookingId, assignment: { endS: 2100n } })),
     labels: [
-      { bookingId: 'b1', part: '减速机输入轴', reference: 'PO-7' },
+      { bookingId: 'b1', part: '输入轴 127-01', reference: 'PO-7' },
       { bookingId: 'b2', reference: 'P-8' },
     ],
   });
 
   const [withPart, withReference, withNeither] = modelOf('', named).bars;
 
-  expect(withPart.labels).toEqual(['减速机输入轴 · PO-7', '减速机输入轴', '减速机输…', '减速…']);
+  expect(withPart.labels).toEqual(['输入轴 127-01 · PO-7', '输入轴 127-01', '输入轴…', '输入…']);
   expect([withReference.labels[0], withNeither.labels[0]]).toEqual(['P-8', 'b3']);
   expect(withPart.pauses).toEqual([{ start: 900, end: 2000 }]);
+});
+
+test('work that runs over the end of a shift is not a pause', () => {
+  const entries = [{ machineId: 'mill', assignment: { endS: 1000n } }];
+  const overrun = create(GetPlanResponseSchema, { rows: [{ machineId: 'mill', open }], entries });
+
+  expect(modelOf('', overrun).bars[0].pauses).toEqual([]);
 });

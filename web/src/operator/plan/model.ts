@@ -3,14 +3,15 @@
 import { classId } from '../../api/catalogue';
 import { type Bar, type BarState, type Model, type Row, type Span, spanOf } from '../../gantt/model';
 import { pausesIn } from '../../gantt/pauses';
+import { FIRST_SPAN_S } from '../../gantt/viewport';
 import { OperationState } from '../../gen/millpool/v1/booking_pb';
 import type { GetPlanResponse, Optimisation, PlanEntry, PlanRow } from '../../gen/millpool/v1/plan_pb';
 import { captioner } from './names';
 
 export interface PlanData {
   plan: GetPlanResponse;
-  /** When it was read. The machines' open time before that may be gone. */
-  readAtS: number;
+  /** The start of the time that `plan` covers. */
+  fromS: number;
   atRisk: Set<string>;
   held: Set<string>;
 }
@@ -44,6 +45,7 @@ function stateOf({ assignment, bookingId, frozen }: PlanEntry, data: PlanData): 
 function barOf(entry: PlanEntry, data: PlanData, row: number, open: Span[], labels: string[]): Bar {
   const { operation, subLot, changeoverS, startS, endS } = entry.assignment!;
   const span = { start: Number(startS), end: Number(endS) };
+  const closed = pausesIn(span, open, { start: data.fromS, end: Infinity });
 
   return {
     key: `${entry.bookingId}/${subLot}/${operation}`,
@@ -57,15 +59,19 @@ function barOf(entry: PlanEntry, data: PlanData, row: number, open: Span[], labe
     row,
     labels,
     isTentative: data.held.has(entry.bookingId),
-    pauses: pausesIn(span, open, { start: data.readAtS, end: Infinity }),
+    // Closed time at either end is work that began early or ran over.
+    pauses: closed.filter(({ start, end }) => start > span.start && end < span.end),
   };
 }
 
-/** Each machine's booked seconds. */
-export function loadsOf({ entries }: GetPlanResponse): Map<string, number> {
+/** Each machine's booked seconds in the time that the chart shows at first. */
+export function loadsOf({ entries }: GetPlanResponse, nowS: number): Map<string, number> {
   const loads = new Map<string, number>();
   for (const { machineId, assignment } of entries) {
-    if (assignment) loads.set(machineId, (loads.get(machineId) ?? 0) + Number(assignment.endS - assignment.startS));
+    if (!assignment) continue;
+    const start = Math.max(Number(assignment.startS), nowS);
+    const end = Math.min(Number(assignment.endS), nowS + FIRST_SPAN_S);
+    loads.set(machineId, (loads.get(machineId) ?? 0) + Math.max(0, end - start));
   }
   return loads;
 }

@@ -15,14 +15,15 @@ const HISTORY_S = 2 * 86_400;
 const THROTTLE_MS = 2000;
 
 async function fetchPlan(): Promise<PlanData> {
+  const fromS = nowS() - HISTORY_S;
   const [plan, atRisk, held] = await Promise.all([
-    planService.getPlan({ fromS: BigInt(nowS() - HISTORY_S) }),
+    planService.getPlan({ fromS: BigInt(fromS) }),
     listBookings({ atRiskOnly: true }),
     listBookings({ status: BookingStatus.HELD }),
   ]);
   return {
     plan,
-    readAtS: nowS(),
+    fromS,
     atRisk: new Set(atRisk.map(({ id }) => id)),
     held: new Set(held.map(({ id }) => id)),
   };

@@ -91,7 +91,7 @@ export function BoardChart({ board, bounds, toolbar }: { board: Board; bounds: S
   const model = useMemo(() => {
     const ofMachine = ({ down, machine, className }: BoardMachine): string =>
       down ? t('Down', '停机') : (machine?.groups[0] ?? names.className(className));
-    return buildModel(board, { ofMachine, ofVendor: t('Outside', '外协') }, filter);
+    return buildModel(board, { ofMachine, ofVendor: t('Outside', '外协'), unnamed: STATES.pool.name(t) }, filter);
   }, [board, names, t, filter]);
 
   function facts(bar: Bar, row: Row): ReactNode {

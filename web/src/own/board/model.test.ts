@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { GetPlanningBoardResponseSchema } from '../../gen/millpool/v1/own_work_pb';
 import { buildModel } from './model';
 
-const DETAILS = { ofMachine: () => '', ofVendor: '' };
+const DETAILS = { ofMachine: () => '', ofVendor: '', unnamed: '' };
 
 function modelOf(reportsProgress: boolean) {
   const own = { isOwn: true, eligibleMachineIds: ['ten', 'gone', 'two'] };

@@ -1,5 +1,6 @@
 /** A plant's board as rows of bars. */
 
+import { captionsOf } from '../../gantt/captions';
 import { type Bar, type BarState, type Model, type Row, type Span, spanOf } from '../../gantt/model';
 import { pausesIn } from '../../gantt/pauses';
 import type {
@@ -35,6 +36,8 @@ export const NO_FILTER: BoardFilter = { search: '', machineIds: [] };
 interface Details {
   ofMachine(machine: BoardMachine): string;
   ofVendor: string;
+  /** The caption of pool work whose order the plant cannot see yet. */
+  unnamed: string;
 }
 
 function stateOf({ isOwn, late, running, isAssumed }: BoardBar, isDown: boolean): BarState {
@@ -46,8 +49,8 @@ function stateOf({ isOwn, late, running, isAssumed }: BoardBar, isDown: boolean)
 }
 
 /** A bar's captions, longest first. A plant knows its own work by number, and pool work by part. */
-function labelsOf(bar: BoardBar): string[] {
-  if (!bar.isOwn) return [joined(bar.part, bar.reference), bar.part || bar.reference || bar.id].filter(Boolean);
+function labelsOf(bar: BoardBar, unnamed: string): string[] {
+  if (!bar.isOwn) return bar.part || bar.reference ? captionsOf(bar.part, bar.reference) : [unnamed];
 
   const detail = joined(bar.stepLabel, bar.run > 0 && `×${piecesToMake(bar)}`);
   const name = joined(bar.reference, bar.part);
@@ -123,7 +126,7 @@ export function buildModel(board: GetPlanningBoardResponse, details: Details, fi
       // The chart joins the bars of a sub-lot with a line, and runs do not follow each other.
       subLot: Math.max(source.run - 1, 0),
       changeoverS: 0,
-      labels: labelsOf(source),
+      labels: labelsOf(source, details.unnamed),
       isPinned: source.pinned,
       isTentative: !source.id || (source.running && source.isAssumed),
       isFaded: !isFound(source),
