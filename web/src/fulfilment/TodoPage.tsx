@@ -1,16 +1,18 @@
-import type { ReactNode } from 'react';
+import { lazy, type ReactNode, Suspense } from 'react';
 import { ForCompanyEditors } from '../auth/Only';
 import { ExpiringTokens } from '../company/ExpiringTokens';
 import { FailingChannels } from '../company/FailingChannels';
 import { useT } from '../i18n';
 import { useParam } from '../lib/useParam';
 import { LinkButton } from '../ui/LinkButton';
-import { Loaded } from '../ui/Loaded';
+import { Loaded, Loading } from '../ui/Loaded';
 import { Page } from '../ui/Page';
 import { Pager } from '../ui/Pager';
 import { TODO_PAGE_SIZE, useTodos } from './api';
 import { enquiriesOfTurn } from './enquiryGroups';
-import { TodoList } from './TodoList';
+
+// A new buyer has nothing to do, and its first page should stay small.
+const TodoList = lazy(async () => ({ default: (await import('./TodoList')).TodoList }));
 
 interface Props {
   actions?: ReactNode;
@@ -50,18 +52,22 @@ export function TodoPage({ actions, notice, hasNotices, empty, children }: Props
             <FailingChannels channels={failingChannels} />
             <ExpiringTokens tokens={query.data?.expiringTokens} />
             {dueCount === 0 && ((waitingCount === 0 && empty) || nothing)}
-            <TodoList
-              title={t(`Your turn (${dueCount})`, `待我处理（${dueCount}）`)}
-              todos={todos.filter(({ isWaiting }) => !isWaiting)}
-              unread={unread}
-              billing={billing}
-              enquiries={enquiriesOfTurn(enquiries, false)}
-            />
-            <TodoList
-              title={t(`Waiting (${waitingCount})`, `等待中（${waitingCount}）`)}
-              todos={todos.filter(({ isWaiting }) => isWaiting)}
-              enquiries={enquiriesOfTurn(enquiries, true)}
-            />
+            {dueCount + waitingCount > 0 && (
+              <Suspense fallback={<Loading />}>
+                <TodoList
+                  title={t(`Your turn (${dueCount})`, `待我处理（${dueCount}）`)}
+                  todos={todos.filter(({ isWaiting }) => !isWaiting)}
+                  unread={unread}
+                  billing={billing}
+                  enquiries={enquiriesOfTurn(enquiries, false)}
+                />
+                <TodoList
+                  title={t(`Waiting (${waitingCount})`, `等待中（${waitingCount}）`)}
+                  todos={todos.filter(({ isWaiting }) => isWaiting)}
+                  enquiries={enquiriesOfTurn(enquiries, true)}
+                />
+              </Suspense>
+            )}
             <Pager next={nextPageToken} />
             {children}
           </div>

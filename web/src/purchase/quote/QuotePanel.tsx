@@ -17,6 +17,9 @@ const Explanation = lazy(() => import('../../orders/Explanation'));
 /** Refusals that Explain has advice for. */
 const EXPLAINED = ['NO_CAPACITY', 'LATER_THAN_TERMS', 'PRICE_ABOVE_TERMS'];
 
+/** Notes that say nothing beyond the cards, each of which names its sub-lots. */
+const ON_THE_CARDS = [...REPLACED_NOTES, 'SPLIT'];
+
 interface Props {
   quote: Quote;
   isUploading: boolean;
@@ -79,6 +82,7 @@ function Result({ quote, isUploading, onChoose }: Props): ReactNode {
 
   // Doubtful times make every card doubtful, so that warning comes first.
   const doubts = notes.filter(({ code }) => code.startsWith('TIMES_'));
+  const others = notes.filter((note) => !ON_THE_CARDS.includes(note.code) && !doubts.includes(note));
   return (
     <>
       <Notes notes={doubts} />
@@ -94,7 +98,7 @@ function Result({ quote, isUploading, onChoose }: Props): ReactNode {
           {t('You can choose once the drawings are uploaded.', '图纸上传完成后即可选择方案。')}
         </div>
       )}
-      <Notes notes={notes.filter((note) => !REPLACED_NOTES.includes(note.code) && !doubts.includes(note))} />
+      <Notes notes={others} />
       {notes.some(({ code }) => code === 'LATE') && advice(false)}
     </>
   );
