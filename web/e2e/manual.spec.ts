@@ -76,8 +76,6 @@ test('the walk-through has the amounts that the manual states @main', async ({ p
     };
     for (const [label, text] of Object.entries(fields)) await buyer.getByLabel(label, { exact: true }).fill(text);
     await select(buyer, 'Machine class', 'Lathe');
-    await buyer.getByLabel('With material').check();
-    await buyer.getByLabel('With delivery').check();
     const option = buyer.getByRole('article', { name: 'Cheapest' });
     for (const text of [
       promised,

@@ -1,8 +1,10 @@
 /** An enquiry, and a repeat of its part. */
 
-import { choose, describePart } from './support/buyer';
+import { openEnquiry, sendAnswer, showMore } from './support/answering';
+import { describePart } from './support/buyer';
 import { Cluster } from './support/cluster';
 import { addShop, BUYER, CONTACT, drawing, region, seedRules, todo } from './support/jobs';
+import { openDetails, orderLinks } from './support/purchase';
 import { openAs } from './support/seed';
 import { button, confirm } from './support/shop';
 import { expect, test } from './support/test';
@@ -14,7 +16,7 @@ test.beforeAll(async () => {
 });
 test.afterAll(() => cluster.stop());
 
-test('a plant states the times, and the buyer books and repeats the part', async ({ page }) => {
+test('a plant states a price, and the buyer books and repeats the part', async ({ page }) => {
   const planner = await addShop(cluster, 'jialing', '嘉陵精密', 'mill');
   const dialog = page.getByRole('dialog');
   await openAs(page, cluster, BUYER, '/purchases/new');
@@ -25,7 +27,7 @@ test('a plant states the times, and the buyer books and repeats the part', async
   await page.getByLabel('Name or part number').fill('ZX-105');
   await button(page, 'Ask plants for prices (1)').click();
   await dialog.getByText('Change the plants').click();
-  await expect(dialog.getByLabel('Only plants that can do these steps: Mill')).toBeChecked();
+  await expect(dialog.getByLabel('Suggest these steps: Mill')).toBeChecked();
   await expect(dialog.getByLabel('嘉陵精密')).toBeChecked();
   await dialog.getByLabel('Phone or email').fill(CONTACT.contactPhone);
   await dialog.getByLabel('Delivery address').fill(CONTACT.deliveryAddress);
@@ -33,39 +35,34 @@ test('a plant states the times, and the buyer books and repeats the part', async
 
   await openAs(page, cluster, planner, '/todo');
   await expect(await todo(page, 'Answer an enquiry')).toContainText(/渝北机器人 · .+ZX-105/);
-  await (await todo(page, 'Answer an enquiry')).getByRole('link').click();
-  await page.getByText('Drawings (1)').click();
-  await expect(page.getByRole('link', { name: '传动轴.pdf' })).toBeVisible();
-  await confirm(page, 'Close');
-  await expect(page.getByLabel('Setup time')).toHaveValue('30');
-  await page.getByLabel('Time per piece').fill('9');
-  await page.locator('summary', { hasText: 'One-off cost' }).click();
+  await openEnquiry(page);
+  await showMore(page);
   await page.getByLabel('One-off cost').fill('180');
   await page.getByLabel('Remark').fill('需要软爪');
-  await expect(page.getByRole('main')).toContainText('at your rates');
   await page.getByLabel('Price per piece').fill('20.05');
-  const price = '¥581.00';
-  await expect(page.getByRole('main')).toContainText(`${price} in all`);
-  await button(page, 'Send the answer').click();
-  await expect(page.getByLabel('Time per piece')).toHaveCount(0);
+  await sendAnswer(page);
 
+  const price = '¥581.00';
+  const part = region(page, 'ZX-105');
   await openAs(page, cluster, BUYER, '/todo');
   await (await todo(page, 'Choose an answer')).getByRole('link').click();
-  await expect(page.getByRole('radio', { name: '嘉陵精密' })).toHaveAccessibleName(/¥581.00.*¥180.00.*需要软爪/);
+  await openDetails(part);
+  await expect(page.getByRole('radio', { name: '嘉陵精密' })).toHaveAccessibleName(
+    /¥20.05.*¥581.00.*¥180.00.*需要软爪/,
+  );
   await button(page, 'Review and book').click();
   await confirm(page, `Book for ${price}`);
-  await page.getByRole('link', { name: 'Open the order' }).click();
+  await orderLinks(page).click();
   await expect(page).toHaveURL(/orders\/b000001/);
-  await expect(region(page, 'Summary')).toContainText(`Price at most${price}`);
-  await expect(region(page, 'Progress')).toContainText('¥20.05 per good piece');
+  for (const text of [price, '¥20.05']) await expect(page.getByRole('main')).toContainText(text);
 
   await openAs(page, cluster, BUYER, '/parts?q=zx');
-  await expect(region(page, 'ZX-105')).toContainText('9 min');
+  await expect(part).toContainText('Last price ¥20.05 each for 20 pcs');
   await confirm(page, 'Add to the purchase');
-  await expect(region(page, 'ZX-105')).toContainText('Times from an earlier order');
-  await page.getByLabel('Quantity').fill('50');
-  await choose(page);
-  await dialog.getByRole('button', { name: 'Book for' }).click();
+  await page.getByLabel('Quantity').fill('24');
+  await button(page, 'Review and book').click();
+  await confirm(page, 'Book for ¥481.20');
+  await orderLinks(page).click();
   await expect(page).toHaveURL(/orders\/b000002/);
   await expect(page.getByRole('link', { name: '传动轴.pdf' }).first()).toBeVisible();
 });

@@ -13,7 +13,17 @@ import { act, BUYER, CONTACT, OPERATOR, PLANNER, region, todo, trackedOrder } fr
 import { assembly, threeModels, unreadable } from './support/models';
 import { wall } from './support/own';
 import { picture, WIDTH } from './support/picture';
-import { askPlants, bookButton, fill, namePart, parts, saved } from './support/purchase';
+import {
+  askPlants,
+  bookButton,
+  extraLine,
+  fill,
+  namePart,
+  openDetails,
+  orderLinks,
+  parts,
+  saved,
+} from './support/purchase';
 import { expect, row, test, visit } from './support/screens';
 import { book, id, openAs, seedAlliance, tokenOf } from './support/seed';
 import { button, confirm } from './support/shop';
@@ -40,11 +50,15 @@ test('three models and a PDF go to a settled statement, with no time typed @main
     await expect(page.getByRole('img', { name: 'Picture of' })).toHaveCount(4);
     await fill(parts(page).first(), { Material: '6061', Quantity: '20' });
     await button(page, 'Use for the parts that are still empty').click();
-    await page.getByLabel('With material').check();
-    await page.getByLabel('With delivery').check();
     await page.reload();
+    for (const supply of ['With material', 'With delivery']) await expect(page.getByLabel(supply)).toBeChecked();
 
     await expect(page.getByRole('group', { name: 'Price indication' })).toHaveText(Array(3).fill(/¥.+ each/));
+    const ranges = await page.getByRole('group', { name: 'Price indication' }).allInnerTexts();
+    const low = ranges.reduce((sum, text) => sum + Number(/each, ¥([\d,.]+)/.exec(text)![1].replace(',', '')), 0);
+    await expect(page.getByRole('group', { name: 'Indication for the whole' })).toContainText(
+      new RegExp(`^¥${low.toLocaleString('en')}–.+ 3 / 4 parts`),
+    );
     await expect(region(page, '转接板')).toContainText('Blank 94 × 64 × 16 mm · Mill');
     await expect(region(page, '法兰')).toContainText(/法兰\.PDF.*Blank Φ94 × 18 mm · Lathe/);
     await expect(button(page, 'Review and book')).toHaveCount(0);
@@ -57,8 +71,10 @@ test('three models and a PDF go to a settled statement, with no time typed @main
     await openAs(plant, cluster, PLANNER);
     await expect(await todo(plant, 'Answer an enquiry')).toHaveCount(1);
     await answerEnquiry(plant, { piecePrice: 25 });
-    await expect(parts(page)).toHaveText(Array(4).fill(/Confirmed until.*Times from the plant.*Machining\s¥500\.00/));
-    await picture('purchase-answer', region(page, '法兰'), WIDTH.sheet);
+    await expect(parts(page)).toHaveText(Array(4).fill(/Plant 嘉陵精密Unit price ¥.*Answered/));
+    await openDetails(region(page, '法兰'));
+    await expect(region(page, '法兰')).toContainText(/Machining\s¥500\.00/);
+    await picture('purchase-answer', page.locator('.purchase-parts'), WIDTH.sheet);
   });
   const total = await region(page, 'Total').getByRole('status').filter({ hasText: '¥' }).innerText();
 
@@ -66,16 +82,16 @@ test('three models and a PDF go to a settled statement, with no time typed @main
     await button(page, 'Create quotation').click();
     const sheet = page.getByRole('article', { name: 'Quotation' });
     await expect(sheet.getByText(/Confirmed: fixed price until \d{4}/)).toHaveCount(4);
-    for (const text of [total, 'Blank 100 × 60 × 20 mm', 'Lathe 9 min each', 'within 30 days', profile.address, 'seal'])
+    for (const text of [total, 'Blank 100 × 60 × 20 mm', 'within 30 days', profile.address, 'seal'])
       await expect(sheet).toContainText(text);
-    await expect(sheet).toContainText(/Delivery, with VAT\s*¥60\.00/);
+    await expect(sheet).toContainText(/Freight¥60\.00/);
     await picture('quotation', sheet, WIDTH.sheet);
 
     await button(page, 'Review and book').click();
     await page.getByLabel('Your order number').fill('PO-2701');
     await button(page, `Book for ${total}`).dblclick();
     await expect(page.getByRole('heading', { level: 1 })).toHaveText('Purchase PO-2701');
-    await expect(region(page, 'Progress').getByRole('listitem')).toContainText(NAMES);
+    await expect(orderLinks(page)).toHaveText(NAMES);
     await visit(page, '/purchases');
     await expect(page.locator('tbody tr')).toContainText(NAMES);
     await expect(row(page, 'PO-2701')).toContainText(total);
@@ -137,6 +153,7 @@ test('an assembly and an unreadable model can be sent, and hostile text stays te
   for (const shown of [page, other]) await expect(shown.locator('img[src=x]')).toHaveCount(0);
 
   await test.step('a change withdraws only its row, and another browser has the contact', async () => {
+    await openDetails(region(page, '总成'));
     await button(region(page, '总成'), 'Change').click();
     await fill(page, { Material: '7075' });
     await expect(button(page, 'Ask plants for prices (1)')).toBeEnabled();
@@ -213,7 +230,7 @@ test('a chosen card keeps its price and date, and another row is held alone', as
   await button(page, 'Hold').click();
   await expect(page.getByRole('timer')).toBeVisible();
   await page.goBack();
-  await expect(second).toContainText('Booked');
+  await expect(second).toContainText('On hold');
 
   const card = first.getByRole('article', { name: 'Fastest' });
   const price = await card.locator('.price').innerText();
@@ -222,7 +239,9 @@ test('a chosen card keeps its price and date, and another row is held alone', as
   await button(page, 'Review and book').click();
   await expect(bookButton(page)).toHaveText(`Book for ${price}`);
   await bookButton(page).click();
-  await expect(region(page, 'Progress').getByRole('listitem').filter({ hasText: '20 pcs' })).toContainText(date);
+  await expect(orderLinks(page)).toHaveCount(2);
+  await orderLinks(page).first().click();
+  await expect(region(page, 'Summary')).toContainText(date);
 });
 
 test('a row that must be split has the date of its card, and one delivery', async ({ page, start }) => {
@@ -231,12 +250,11 @@ test('a row that must be split has the date of its card, and one delivery', asyn
   await listPrices(cluster);
   await openAs(page, cluster, BUYER, '/purchases/new');
   await describePart(page, { material: '6061', quantity: '600' });
-  await page.getByLabel('With material').check();
-  await page.getByLabel('With delivery').check();
   await page.getByLabel('Due date').fill(wall((await cluster.nowS()) + 4 * 86_400).slice(0, 10));
 
   await expect(page.getByRole('article', { name: 'Best price on time' })).toContainText(/19 \w+ 23:59.*2 sub-lots/);
-  await expect(page.locator('.row-price')).toContainText(/¥23,746\.68.*19 \w+ 23:59.*Delivery\s¥60\.00/);
+  await expect(page.locator('.row-price')).toContainText(/¥23,686\.68.*19 \w+ 23:59/);
+  await expect(extraLine(page, 'Freight')).toContainText('¥60.00');
 });
 
 test('a quotation has an amount for the first article', async ({ page, start }) => {

@@ -19,7 +19,7 @@ import { choose, describePart, unfold } from './support/buyer';
 import { type Cluster, midMonthClock } from './support/cluster';
 import { pdf } from './support/files';
 import { BUYER, region } from './support/jobs';
-import { addFromLibrary, bookButton, namePart, parts, saved, startPurchase } from './support/purchase';
+import { addFromLibrary, bookButton, namePart, orderLinks, parts, saved, startPurchase } from './support/purchase';
 import { expect, row, test } from './support/screens';
 import { addPerson, addPlant, id, openAs, order, tokenOf } from './support/seed';
 import { button, confirm, showEntries } from './support/shop';
@@ -42,9 +42,6 @@ test('three parts with supplied material go from a quotation to the statement', 
     await openAs(page, cluster, BUYER, '/purchases/new');
     await page.getByLabel('Drop drawings').setInputFiles(pdf('支架.pdf'));
     await describePart(page);
-    await unfold(page, 'Requirements');
-    await select(page, 'Material supply', 'Plant supplies it');
-    await select(page, 'Finished parts', 'Delivery included');
     await button(page, 'Add outside step').click();
     await page.getByLabel('Include outside steps').check();
     await page.getByLabel('Process').fill('阳极氧化');
@@ -160,7 +157,7 @@ test('one part gets a quotation, and its supplies can be repeated and dropped', 
   await openAs(page, cluster, BUYER, '/purchases/new');
   await describePart(page, { material: '40Cr' });
   await unfold(page, 'Requirements');
-  await select(page, 'Material supply', 'Plant supplies it');
+  await page.getByLabel('With delivery').uncheck();
   await expect(page.getByText('No plant lists this material. Plants supply: 6061.')).toBeVisible();
   await describePart(page);
   await namePart(page, '支架', [20, 40]);
@@ -171,7 +168,7 @@ test('one part gets a quotation, and its supplies can be repeated and dropped', 
   await page.getByRole('radio', { name: '40 pcs' }).check();
   await fillContact(page);
   await bookButton(page).click();
-  await page.getByRole('link', { name: 'Open the order' }).click();
+  await orderLinks(page).click();
   await page.getByRole('link', { name: 'Buy again' }).click();
   await expect(page.getByRole('article', { name: 'Cheapest' })).toContainText('Material¥972.00');
 
@@ -187,12 +184,15 @@ test('one part gets a quotation, and its supplies can be repeated and dropped', 
     .last()
     .click();
   await button(page, 'Buy again').click();
-  await expect(page.getByRole('article', { name: 'Cheapest' })).toContainText('Material¥486.00');
+  await expect(page.getByRole('article', { name: 'Cheapest' })).toContainText('Machining');
+  await expect(page.getByLabel('Quantity')).toHaveValue('40');
+  await expect(page.getByLabel('With material')).not.toBeChecked();
   await saved(page);
 
   // A cheaper plant that has no address is named at checkout.
   await addPlant(cluster, 'beibei', '北碚机械', ['mill'], 40);
   await startPurchase(page);
+  for (const supply of ['With material', 'With delivery']) await page.getByLabel(supply).uncheck();
   await describePart(page);
   await choose(page);
   await expect(page.getByRole('dialog').getByRole('note')).toContainText('北碚机械');
@@ -229,10 +229,7 @@ test('a purchase is quoted and booked once through lost responses, reloads and a
     { times: 1 },
   );
   await bookButton(page).click();
-  const [booked, unconfirmed] = [
-    page.getByRole('link', { name: 'Open the order' }).nth(1),
-    page.getByText('it will not be booked twice'),
-  ];
+  const [booked, unconfirmed] = [orderLinks(page).nth(1), page.getByText('it will not be booked twice')];
   await expect(booked.or(unconfirmed).first()).toBeVisible();
   if (await unconfirmed.isVisible()) await bookButton(page).click();
   await page.reload();

@@ -5,7 +5,7 @@ import { seedMill } from '../support/basket';
 import { midMonthClock } from '../support/cluster';
 import { pdf } from '../support/files';
 import { addShop, BUYER, PLANNER, region, todo } from '../support/jobs';
-import { askPlants, bookButton, fill } from '../support/purchase';
+import { askPlants, bookButton, fill, openDetails, orderLinks } from '../support/purchase';
 import { audit, expect, row, test } from '../support/screens';
 import { id, openAs } from '../support/seed';
 import { button, confirm } from '../support/shop';
@@ -32,8 +32,8 @@ test('an answer expires, is renewed and booked, and the order is late', async ({
     await expect(row(page, '压板')).toContainText('Price expired');
     await (await todo(page, 'Answers have expired')).getByRole('link').click();
     await audit(page, 'answer-expired', 'buyer /purchases/:id', 'The last answer expired on');
-    await button(part, 'Ask again').click();
-    await confirm(page, 'Send the enquiry');
+    await button(part, 'Ask 嘉陵精密 again').click();
+    await expect(part).toContainText('Waiting for plants');
   });
 
   await test.step('the plant starts from its last answer, and is warned until it has a VAT rate', async () => {
@@ -53,6 +53,7 @@ test('an answer expires, is renewed and booked, and the order is late', async ({
 
   await test.step('asking another plant keeps that answer in view', async () => {
     await addShop(cluster, 'beibei', '北碚机械', 'mill');
+    await openDetails(part);
     await button(part, 'Ask more plants').click();
     await confirm(page, 'Send the enquiry');
     await expect(part).toContainText(/北碚机械.*Answers by/);
@@ -61,7 +62,7 @@ test('an answer expires, is renewed and booked, and the order is late', async ({
 
   await button(page, 'Review and book').click();
   await bookButton(page).click();
-  await expect(region(page, 'Progress')).toBeVisible();
+  await expect(orderLinks(page)).toBeVisible();
   await cluster.skipAhead(5 * DAY_S);
   await openAs(page, cluster, BUYER, '/purchases');
   await audit(page, 'purchase-late', 'buyer /purchases', row(page, /\d days late/));

@@ -3,10 +3,20 @@ import { answerEnquiry } from '../support/answering';
 import { fillContact, listPrices, makeAndDeliver, savePart, seedMill, select, storeBasket } from '../support/basket';
 import { choose, describePart, unfold } from '../support/buyer';
 import { midMonthClock } from '../support/cluster';
+import { plantSide } from '../support/enquiry';
 import { pdf } from '../support/files';
 import { addShop, BUYER, PLANNER, region } from '../support/jobs';
 import { assembly, threeModels } from '../support/models';
-import { addFromLibrary, bookButton, fill, namePart, parts } from '../support/purchase';
+import {
+  addFromLibrary,
+  bookButton,
+  changeQuantity,
+  fill,
+  namePart,
+  openDetails,
+  orderLinks,
+  parts,
+} from '../support/purchase';
 import { audit, expect, row, test, title, visit } from '../support/screens';
 import { openAs } from '../support/seed';
 import { button, confirm } from '../support/shop';
@@ -110,22 +120,31 @@ test('a purchase from drawings', async ({ page, newPage, start }) => {
   await button(page, 'Ask plants for prices (4)').click();
   await page.getByText('Change the plants').first().click();
   await fillContact(page);
-  await audit(page, 'purchase-ask', 'buyer /purchases/:id', 'Only plants that can');
+  await audit(page, 'purchase-ask', 'buyer /purchases/:id', 'Suggest these steps');
   await confirm(page, 'Send the enquiry');
   await audit(page, 'purchase-asked', 'buyer /purchases/:id', 'Waiting for plants');
+
+  await (await plantSide(cluster, 'jialing')).ask('未注公差按 GB/T 1804-m 可以吗？');
+  await audit(page, 'purchase-question', 'buyer /purchases/:id', page.getByLabel('Your reply'));
+  await page.getByLabel('Your reply').fill('可以');
+  await button(page, 'Send').click();
 
   const plant = await newPage();
   for (const [login, piecePrice] of Object.entries({ [PLANNER]: 25, [second]: 28 })) {
     await openAs(plant, cluster, login);
     await answerEnquiry(plant, { piecePrice });
   }
+  await openDetails(region(page, '转接板'));
   await region(page, '转接板').getByRole('radio', { name: '北碚机械' }).check();
   await audit(page, 'purchase-answered', 'buyer /purchases/:id', region(page, 'Total').getByText('¥2,060.00'));
 
   await button(page, 'Review and book').click();
   await bookButton(page).click();
   await expect(page.getByRole('dialog')).toHaveCount(0);
-  await audit(page, 'purchase-booked', 'buyer /purchases/:id', region(page, 'Progress'));
+  await audit(page, 'purchase-booked', 'buyer /purchases/:id', orderLinks(page));
+  await button(page, 'Buy again').click();
+  await changeQuantity(region(page, '压板'), 100);
+  await audit(page, 'purchase-repeat', 'buyer /purchases/:id', button(page, 'to confirm'));
   await visit(page, '/purchases');
   await audit(page, 'purchases-booked', 'buyer /purchases', 'Total ¥');
 });

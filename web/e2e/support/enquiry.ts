@@ -1,8 +1,12 @@
-import { EnquiryService } from '../../src/gen/millpool/v1/parts_pb';
+import type { MessageInitShape } from '@bufbuild/protobuf';
+import { Handover } from '../../src/gen/millpool/v1/fulfilment_terms_pb';
+import { type AnswerEnquiryRequestSchema, EnquiryService, EnquiryStage } from '../../src/gen/millpool/v1/parts_pb';
+import { PurchaseService } from '../../src/gen/millpool/v1/purchase_pb';
 import type { Cluster } from './cluster';
 import { sample } from './files';
 import { addShop, BUYER, CONTACT, drawing, seedRules } from './jobs';
 import { id, inDays, order, tokenOf, upload } from './seed';
+import { expect } from './test';
 
 /**
  * Asks a plant with one lathe and no price list for finished parts: a sleeve at two quantities, a pin without a blank, and
@@ -44,4 +48,47 @@ export async function seedEnquiry(cluster: Cluster): Promise<string[]> {
     ids.push((await cluster.client(EnquiryService, buyer).openEnquiry(request)).enquiry!.id);
   }
   return ids;
+}
+
+/** Saves a purchase of plates with material and delivery, and sends it to the plants. Returns its path. */
+export async function seedPurchase(cluster: Cluster, names: string[], plantIds: string[]): Promise<string> {
+  const buyer = await tokenOf(cluster, BUYER);
+  const service = cluster.client(PurchaseService, buyer);
+  const drawings = [await upload(cluster, buyer, '图纸.pdf', drawing('A').buffer)];
+  const shared = { route: [], quantity: 20, dueS: inDays(60), supplies: { material: true, delivery: true } };
+  const rows = names.map((part, index) => ({
+    id: index + 1,
+    order: order({ ...shared, options: { handover: Handover.DELIVER }, details: { ...CONTACT, part, drawings } }),
+  }));
+
+  const { purchase } = await service.savePurchase({ requestId: id(), purchase: { rows } });
+  await service.askPlants({ id: purchase!.id, rows: rows.map((row) => ({ rowId: row.id, plantIds })) });
+  return `/purchases/${purchase!.id}`;
+}
+
+/** A plant's side of enquiries, through the API. */
+export async function plantSide(cluster: Cluster, plantId: string) {
+  const service = cluster.client(EnquiryService, await tokenOf(cluster, `planner@${plantId}.example`));
+
+  async function waiting(): Promise<string[]> {
+    const { enquiries } = await service.listEnquiries({});
+    return enquiries
+      .filter(({ isOpen, plants }) => isOpen && plants[0].stage === EnquiryStage.ASKED)
+      .map(({ id }) => id);
+  }
+
+  /** Answers every enquiry that waits, by default with ¥25 a piece and five days. */
+  async function answer(changes: MessageInitShape<typeof AnswerEnquiryRequestSchema> = {}) {
+    const terms = { fenPerPiece: 2500n, leadDays: 5, leadDaysConfirmed: true, confirmed: true, ...changes };
+    const enquiryIds = await waiting();
+    expect(enquiryIds).not.toEqual([]);
+    for (const enquiryId of enquiryIds) await service.answerEnquiry({ ...terms, requestId: id(), enquiryId, plantId });
+  }
+
+  async function ask(text: string) {
+    const [enquiryId] = await waiting();
+    await service.sendEnquiryMessage({ requestId: id(), enquiryId, plantId, text });
+  }
+
+  return { waiting, answer, ask };
 }

@@ -40,3 +40,21 @@ export async function askPlants(page: Page, count: number) {
   await fillContact(page);
   await confirm(page, 'Send the enquiry');
 }
+
+/** Opens the details of a part that plants have. */
+export async function openDetails(part: Locator) {
+  const toggle = button(part, 'Details');
+  if ((await toggle.getAttribute('aria-expanded')) === 'false') await toggle.click();
+}
+
+export async function changeQuantity(part: Locator, quantity: number) {
+  await openDetails(part);
+  await button(part, 'Change').click();
+  await fill(part, { Quantity: `${quantity}` });
+}
+
+/** A line below the parts, such as the freight. */
+export const extraLine = (page: Page, name: string): Locator => page.getByRole('group', { name, exact: true });
+
+/** The line of a booked part, which links to its order. */
+export const orderLinks = (page: Page): Locator => parts(page).getByRole('heading').getByRole('link');

@@ -4,6 +4,7 @@ import type { PricePurchaseResponse } from '../gen/millpool/v1/purchase_pb';
 import { useT } from '../i18n';
 import { indicationQuery, rangeText } from '../indication/range';
 import { useFormat } from '../lib/format';
+import { joined } from '../lib/text';
 import { useEditor } from './context';
 import { readRow } from './model/reading';
 import { isUntouched, type Row } from './model/row';
@@ -40,13 +41,17 @@ export default function IndicatedTotal({ prices }: { prices: PricePurchaseRespon
 
   const sum = (end: 'lowFenPerPiece' | 'highFenPerPiece'): bigint =>
     found.reduce((fen, { data, lot }) => fen + data[end] * BigInt(lot.quantity), totals?.totalFen ?? 0n);
-  const counted = `${found.length + lines.length - (totals?.refusedLines ?? 0)} / ${unbooked.length}`;
+  const counted = found.length + lines.length - (totals?.refusedLines ?? 0);
+  const share = `${counted} / ${unbooked.length}`;
 
   return (
     <div role="group" aria-label={t('Indication for the whole', '整单参考价')}>
       <div className="purchase-range figure">{rangeText(sum('lowFenPerPiece'), sum('highFenPerPiece'), format)}</div>
       <div className="small-print">
-        {t(`Indication for ${counted} parts, before freight`, `参考价，含 ${counted} 项，运费另计`)}
+        {joined(
+          t('Indication, before freight', '参考价，运费另计'),
+          counted < unbooked.length && t(`${share} parts`, `含 ${share} 项`),
+        )}
       </div>
     </div>
   );

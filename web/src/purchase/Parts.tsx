@@ -4,6 +4,7 @@ import { ProblemAlert } from '../ui/ProblemAlert';
 import { AddParts } from './AddParts';
 import { useBookedRows } from './bookings';
 import { useEditor, usePrices } from './context';
+import { differsFromCards } from './quote/cards';
 import { PartRow } from './row/PartRow';
 import { Summary } from './Summary';
 import { type Intake, useIntake } from './useIntake';
@@ -37,7 +38,7 @@ export function Parts(): ReactNode {
 
   const lines = prices.data?.lines.filter(({ rowId }) => booked.every((row) => row.rowId !== rowId)) ?? [];
   const hasLines = editor.rows.some((row) => editor.isSent(row));
-  const hasExtras = hasLines || (lines.length > 0 && editor.rows.length > 1);
+  const hasExtras = hasLines || lines.some((line) => editor.rows.length > 1 || differsFromCards(line));
   const tracked = booked.find(({ booking }) => booking?.stage)?.booking;
 
   return (

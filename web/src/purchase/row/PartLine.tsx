@@ -30,7 +30,7 @@ function useTitles(): Record<Column, string> {
     unit: t('Unit price', '单价'),
     amount: t('Amount', '金额'),
     date: t('Date', '交期'),
-    state: t('State', '状态'),
+    state: t('Status', '状态'),
   };
 }
 

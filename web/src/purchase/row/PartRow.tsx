@@ -10,6 +10,7 @@ import type { Booked } from '../bookings';
 import { useRowEditor } from '../context';
 import { readRow } from '../model/reading';
 import type { Row } from '../model/row';
+import { differsFromCards } from '../quote/cards';
 import { useQuote } from '../quote/useQuote';
 import { RemoveButton, SentActions } from './RowActions';
 import { RowCards } from './RowCards';
@@ -56,8 +57,7 @@ export const PartRow = memo(function PartRow({ row, position, prices, booked }: 
   const hasHistory = stored?.hasOutdatedEnquiry || !!stored?.answerExpiredAtS || !!stored?.lastPrice;
   const mayHaveNotes = draft.drawings.length > 0 || hasHistory;
   const isPriced = !!line || !!stored?.lastPrice;
-  const sharesTrip = order?.supplies?.delivery && line?.chosenOption?.assignments.some(({ subLot }) => subLot > 1);
-  const cardsSayAll = !isSent && !sharesTrip && editor.rows.length === 1 && reading.quantities.length === 0;
+  const cardsSayAll = !isSent && editor.rows.length === 1 && !(line && differsFromCards(line));
   const sentOrder = booked?.booking?.order ?? line?.order ?? stored?.order;
   const enquiries = stored?.enquiries ?? [];
 

@@ -5,6 +5,7 @@ import type { Order } from '../../gen/millpool/v1/booking_pb';
 import { useT } from '../../i18n';
 import { useLineWords } from '../../quotations/line';
 import { useEditor } from '../context';
+import '../../fulfilment/fulfilment.css';
 
 /** A row that plants have, in place of its fields. */
 export default function SentPart({ order, isChanging }: { order: Order; isChanging: boolean }): ReactNode {
