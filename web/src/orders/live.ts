@@ -54,9 +54,11 @@ function apply(queries: QueryClient, changed: Booking[]): void {
   void refresh(queries, AT_RISK);
   changed.forEach(({ id }) => void refresh(queries, [ROOT, 'one', id]));
   const known = queries.getQueryData<Booking[]>(ALL);
-  // A watch carries neither the charge that the list shows for a closed booking, nor the stages after production.
+  // A watch carries neither the charge that the list shows for a closed booking, nor the stages after production,
+  // nor the purchase number that groups it.
   const isStaged = known?.some(
-    ({ id, stage }) => stage > OrderStage.IN_PRODUCTION && changed.some((one) => one.id === id),
+    ({ id, stage, purchaseNumber }) =>
+      (stage > OrderStage.IN_PRODUCTION || purchaseNumber) && changed.some((one) => one.id === id),
   );
   if (!known || isStaged || !changed.every(isOpen) || queries.isFetching({ queryKey: ALL }))
     return void refresh(queries, ALL);

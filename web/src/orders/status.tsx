@@ -23,17 +23,6 @@ export function isClosing({ stage }: Booking): boolean {
   return stage === OrderStage.IN_DELIVERY || stage === OrderStage.TO_INSPECT || stage === OrderStage.TO_RESOLVE;
 }
 
-/** The share of all pieces and operations that is done, 0 to 1. */
-export function shareDone({ status, order, assignments }: Booking): number {
-  if (status === BookingStatus.COMPLETED || !order) return order ? 1 : 0;
-  const done = assignments.map(({ state, subLotQuantity, piecesGood }) =>
-    state === OperationState.FINISHED ? subLotQuantity || order.quantity : piecesGood,
-  );
-  const pieces = done.reduce((sum, count) => sum + count, 0);
-  // A remake repeats operations, so an open order can exceed its quantity.
-  return Math.min(0.99, pieces / (order.quantity * order.route.length));
-}
-
 function standing(booking: Booking, t: Translate): [Tone, string] {
   const stages: Partial<Record<OrderStage, [Tone, string]>> = {
     [OrderStage.IN_DELIVERY]: ['info', t('In delivery', '交付中')],
