@@ -115,7 +115,7 @@ test('a first article is approved, and rejected pieces are remade', async ({ pag
   await expect(plant.getByText('No job matches')).toBeVisible();
   await plant.getByRole('searchbox').fill('渝北 支架');
   await expect(plant.getByRole('listitem')).toContainText('Finished');
-  await plant.getByRole('link', { name: bookingId }).click();
+  await plant.getByRole('link', { name: '支架' }).click();
   await button(plant, 'Attach inspection report').click();
   await plant.getByLabel('Add photos').setInputFiles({ ...drawing('report'), name: '检验报告.pdf' });
   await confirm(plant, 'Attach inspection report');

@@ -106,7 +106,9 @@ test('a remake shows its cost, keeps the order’s promise and can be dropped al
   const posted = await amount(page).getByRole('row', { name: 'Posted now' }).getByRole('cell').first().innerText();
   await confirm(page, 'Remake');
   expect(posted).toBe(`-${yuan((await incomeOf('beibei')) - before)}`);
-  await expect(page.getByRole('listitem', { name: 'Operation 2 comes later' })).toContainText(/Remake, by.*Real pay/);
+  await expect(page.getByRole('listitem', { name: 'Operation 2 comes later' })).toContainText(
+    /RemakePromised by.*Real pay/,
+  );
   expect((await stored()).promisedByS).toBe(promisedByS);
 
   await openAs(page, cluster, BUYER, `/orders/${bookingId}`);

@@ -40,7 +40,8 @@ test('a fixed price is questioned, agreed, paid and billed', async ({ page }) =>
 
   await openAs(page, cluster, BUYER);
   await act(page, 'Answer a counter', 'Approve', async () => {
-    await expect(dialog).toContainText('¥20.05 per good piece');
+    await expect(dialog).toContainText(/Unit price ¥[\d.]+ → ¥[\d.]+/);
+    await expect(dialog).not.toContainText('per good piece');
   });
   await perform(buyer, Action.SEND);
   await work(0, 'started');

@@ -1,10 +1,11 @@
 import { Button } from 'antd';
 import { type ReactNode, useEffect, useState } from 'react';
 import { AccountKind, type StatementLine } from '../gen/millpool/v1/billing_pb';
-import type { Booking } from '../gen/millpool/v1/booking_pb';
+import { type Booking, OrderStage } from '../gen/millpool/v1/booking_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { isOpen } from '../orders/status';
+import { promisesArrival } from '../orders/supplies';
 import { type Fact, Facts } from '../ui/Facts';
 import { Fold } from '../ui/Fold';
 import { Loaded } from '../ui/Loaded';
@@ -48,9 +49,11 @@ export function BookingCharges({ booking, lastEvent, isNet }: Props): ReactNode 
   const shown = isNet && !showsAll ? standingLines(all) : all;
   useEffect(() => void refetch(), [refetch, booking.revision, lastEvent]);
   const [title, promised] = [t('Charges', '实际费用'), format.money(booking.promise?.price?.totalFen ?? 0)];
-  const none = isOpen(booking)
-    ? t('Each operation is charged when it is finished.', '每道工序完工后计费。')
-    : t('Nothing was charged.', '未产生费用。');
+  const pending = promisesArrival(booking)
+    ? t('The parts are charged when they are sent.', '零件发货后计费。')
+    : t('Each operation is charged when it is finished.', '每道工序完工后计费。');
+  const none =
+    isOpen(booking) || booking.stage === OrderStage.IN_DELIVERY ? pending : t('Nothing was charged.', '未产生费用。');
   const unbilled = t(
     'It closed before billing began, and has not been billed.',
     '该订单在启用计费前已结束，尚未计费。',

@@ -23,7 +23,7 @@ function EventLine({ bookingId, event, unread }: Props & { event: TimelineEvent 
   return (
     <li ref={line} className="subject">
       <div className="small-print">{joined(format.dateTime(event.atS), event.authorName)}</div>
-      <div>{server.text(event.summary, event.typedSummary)}</div>
+      {event.summary && <div>{server.text(event.summary, event.typedSummary)}</div>}
       {event.text && <div className="quoted">{event.text}</div>}
       <Files bookingId={bookingId} files={event.files} hasPreviews />
     </li>
@@ -34,8 +34,8 @@ export function Events({ events, ...props }: Props & { events: TimelineEvent[] }
   if (events.length === 0) return null;
   return (
     <ol className="timeline">
-      {events.map((event) => (
-        <EventLine key={event.number} {...props} event={event} />
+      {events.map((event, index) => (
+        <EventLine key={event.number || index} {...props} event={event} />
       ))}
     </ol>
   );

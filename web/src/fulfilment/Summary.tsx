@@ -18,6 +18,7 @@ import {
 import { hoursOf, slotText } from '../hourly/words';
 import { useT } from '../i18n';
 import { useServerText } from '../i18n/server';
+import { nowS } from '../lib/clock';
 import { useFormat } from '../lib/format';
 import { joined } from '../lib/text';
 import { Notes } from '../orders/Notes';
@@ -155,7 +156,7 @@ function JobSummary({ job, withDisagreement }: { job: PlantJob; withDisagreement
               names.materialName(job.material),
               piecesText(isEnded ? job.quantity : job.piecesArriving, job.quantity, t),
               !isBuyer && job.workS > 0 && format.duration(job.workS),
-              !!start && t(`starts ${format.dateTime(start)}`, `${format.dateTime(start)} 开工`),
+              !!start && start > nowS() && t(`starts ${format.dateTime(start)}`, `${format.dateTime(start)} 开工`),
             )}
       </div>
       {isOwn && job.stage === JobStage.OFFERED && !job.slot && <StatedTimes job={job} />}

@@ -11,7 +11,7 @@ import { TodoList } from '../fulfilment/TodoList';
 import { nextSteps } from '../fulfilment/todos';
 import { lotTitle } from '../fulfilment/words';
 import { type Booking, BookingStatus, type Note } from '../gen/millpool/v1/booking_pb';
-import type { Fulfilment } from '../gen/millpool/v1/fulfilment_pb';
+import { type Fulfilment, JobStage } from '../gen/millpool/v1/fulfilment_pb';
 import { SlotDetails } from '../hourly/SlotDetails';
 import { useT } from '../i18n';
 import { useForecast } from '../learning/api';
@@ -78,6 +78,9 @@ function Summary({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
   const { promise, delivery, completesAtS, order } = booking;
   const charges = useCharges(booking.id).data;
   const { likelyByS = 0n, confidenceBp = 0 } = useForecast(booking) ?? {};
+  // Within a plant's lead time, the plan's times are only offered to it, and forecast nothing.
+  const isForecast =
+    booking.atRisk || !fulfilment?.jobs.some(({ finishByS, stage }) => finishByS > 0 && stage < JobStage.RUNNING);
   const isCompleted = booking.status === BookingStatus.COMPLETED;
   const isArrival = promisesArrival(booking);
   const likely = isArrival ? t('Can arrive from', '预计最早到货') : t('Likely completion', '预计完工');
@@ -89,10 +92,10 @@ function Summary({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
         items={[
           [promiseName(isArrival, t), (isOpen(booking) || isCompleted) && format.dateTime(promise?.byS ?? 0)],
           [t('Remake promised by', '补做承诺交期'), isOpen(booking) && remake && format.dateTime(remake.promisedByS)],
-          [t('Chance of being on time', '按期概率'), confidenceBp > 0 && confidenceText(confidenceBp)],
+          [t('Chance of being on time', '按期概率'), isForecast && confidenceBp > 0 && confidenceText(confidenceBp)],
           likelyByS > 0
-            ? [likely, format.dateTime(likelyByS)]
-            : [t('Planned completion', '预计完工'), isOpen(booking) && planned],
+            ? [likely, isForecast && format.dateTime(likelyByS)]
+            : [t('Planned completion', '预计完工'), isForecast && isOpen(booking) && planned],
           [t('Completed on', '完工时间'), isCompleted && planned],
           [t('Good pieces', '合格数量'), isCompleted && delivery?.piecesGood],
           [t('Unit price', '单价'), promise?.price && format.money(unitPriceFen(promise.price, order!.quantity))],

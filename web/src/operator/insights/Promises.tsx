@@ -49,9 +49,9 @@ function History({ history }: { history: GetPromiseHistoryResponse }): ReactNode
             note: t(`Service level: ${level}`, `目标按期率 ${level}`),
           },
           {
-            label: t('Overdue and still open', '已逾期未完工'),
+            label: t('Overdue and still open', '已逾期未交付'),
             value: format.number(overdue),
-            note: t('Counted once they close', '完工或取消后计入'),
+            note: t('Counted once they close', '交付或取消后计入'),
             isAlarming: overdue > 0,
           },
           {

@@ -1,6 +1,6 @@
 import { Fragment, type ReactNode } from 'react';
 import { Link } from 'react-router';
-import { operationsName } from '../../fulfilment/words';
+import { lotTitle, operationsName } from '../../fulfilment/words';
 import type { Overtime } from '../../gen/millpool/v1/overtime_pb';
 import type { Job } from '../../gen/millpool/v1/shopfloor_pb';
 import { useT } from '../../i18n';
@@ -25,7 +25,8 @@ export function Evenings({ jobs, machineId }: { jobs: Job[]; machineId: string }
   function line(overtime: Overtime, index: number): ReactNode {
     const { bookingId, operation, window } = overtime;
     const hours = `${format.time(window!.startS)}–${format.time(window!.endS)}`;
-    const name = jobs.find((job) => job.bookingId === bookingId)?.order?.reference || bookingId;
+    const order = jobs.find((job) => job.bookingId === bookingId)?.order;
+    const name = lotTitle({ reference: order?.reference, part: order?.details?.part, bookingId });
     return (
       <OvertimeLine key={index} overtime={overtime} title={joined(hours, machineName(overtime.machineId))}>
         {bookingId ? (
