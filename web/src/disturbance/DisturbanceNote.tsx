@@ -1,5 +1,6 @@
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
+import { lotTitle } from '../fulfilment/words';
 import type { LastDisturbance, MovedStep, PlannedStart } from '../gen/millpool/v1/plan_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
@@ -14,11 +15,13 @@ interface Props {
   /** The words for a place that is missing, or that the reader may not see. */
   nowhere: string;
   machineName(id: string): string;
+  /** The buyer's number and the part, where the reader knows them. */
+  namesOf(lotId: string): { reference?: string; part?: string } | undefined;
   pathOf(lotId: string): string;
 }
 
 /** The last disturbance in one line, which unfolds to the operations that it moved. */
-export function DisturbanceNote({ last, zone, nowhere, machineName, pathOf }: Props): ReactNode {
+export function DisturbanceNote({ last, zone, nowhere, machineName, namesOf, pathOf }: Props): ReactNode {
   const t = useT();
   const format = useFormat();
   if (!last) return null;
@@ -33,7 +36,10 @@ export function DisturbanceNote({ last, zone, nowhere, machineName, pathOf }: Pr
       nowhere
     );
   const columns: Column<MovedStep>[] = [
-    { title: t('Order', '订单'), cell: ({ bookingId }) => <Link to={pathOf(bookingId)}>{bookingId}</Link> },
+    {
+      title: t('Order', '订单'),
+      cell: ({ bookingId }) => <Link to={pathOf(bookingId)}>{lotTitle({ ...namesOf(bookingId), bookingId })}</Link>,
+    },
     { title: t('Operation', '工序'), cell: ({ operation }) => operation + 1, isExtra: true },
     { title: t('Before', '调整前'), cell: ({ from }) => place(from) },
     { title: t('After', '调整后'), cell: ({ to }) => place(to) },

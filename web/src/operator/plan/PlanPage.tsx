@@ -37,6 +37,7 @@ export default function PlanPage(): ReactNode {
                   last={data.plan.lastDisturbance}
                   nowhere={t('No machine time', '未排入设备')}
                   machineName={machineName}
+                  namesOf={(lotId) => data.plan.labels.find(({ bookingId }) => bookingId === lotId.split('-')[0])}
                   pathOf={(lotId) => `/orders/${lotId.split('-')[0]}`}
                 />
               </div>

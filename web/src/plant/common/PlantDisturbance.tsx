@@ -4,7 +4,7 @@ import { DisturbanceNote } from '../../disturbance/DisturbanceNote';
 import { useT } from '../../i18n';
 import { nowS } from '../../lib/clock';
 import { usePlant, usePlants } from '../plants/chosen';
-import { listMachines, planService, POLL_MS } from './data';
+import { listMachines, planService, POLL_MS, useDispatchList } from './data';
 
 /** What the last disturbance moved at any of the company's plants. */
 export function PlantDisturbance(): ReactNode {
@@ -23,6 +23,12 @@ export function PlantDisturbance(): ReactNode {
     queryFn: async () => (await Promise.all(plantIds.map(listMachines))).flat(),
     enabled: last !== undefined,
   }).data;
+  const jobs = useDispatchList().data?.jobs;
+
+  function namesOf(lotId: string): { reference?: string; part?: string } {
+    const order = jobs?.find(({ bookingId }) => bookingId === lotId)?.order;
+    return { reference: order?.reference, part: order?.details?.part };
+  }
 
   return (
     <DisturbanceNote
@@ -30,6 +36,7 @@ export function PlantDisturbance(): ReactNode {
       zone={timeZone}
       nowhere={t('Not on your machines', '未排在本企业')}
       machineName={(id) => machines?.find((machine) => machine.id === id)?.name || id}
+      namesOf={namesOf}
       pathOf={(lotId) => `/jobs/${lotId}`}
     />
   );

@@ -77,7 +77,7 @@ export function OptionCard({
           <div className="muted">{promiseName(supplies?.delivery, t)}</div>
           <strong className="promise">{format.dateTime(option.promisedByS)}</strong>
           {isDoubtful && <div className="muted">{t('If your times are right', '前提是所填工时无误')}</div>}
-          {confidence && <div className="muted">{t(`${confidence} confidence`, `按期把握 ${confidence}`)}</div>}
+          {confidence && <div className="muted">{t(`${confidence} confidence`, `按期概率 ${confidence}`)}</div>}
           <div className="muted planned">
             {t(
               `${confidence ? 'Likely' : 'Planned'}: ${planned}`,
