@@ -10,6 +10,7 @@ import { Page } from '../ui/Page';
 import { Pager } from '../ui/Pager';
 import { TODO_PAGE_SIZE, useTodos } from './api';
 import { enquiriesOfTurn } from './enquiryGroups';
+import './fulfilment.css';
 
 // A new buyer has nothing to do, and its first page should stay small.
 const TodoList = lazy(async () => ({ default: (await import('./TodoList')).TodoList }));

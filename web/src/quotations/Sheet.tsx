@@ -146,7 +146,8 @@ function Totals({ basket: { totals, commercialTerms } }: { basket: PricedBasket 
 
 /** A quotation as it was saved, for A4 paper. */
 export function Sheet({ quotation }: { quotation: Quotation }): ReactNode {
-  const [t, format, basket] = [useT(), useFormat(), quotation.basket!];
+  const t = useT();
+  const basket = quotation.basket!;
   const {
     number,
     createdAtS,
