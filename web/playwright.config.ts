@@ -28,6 +28,7 @@ export default defineConfig({
     { name: 'rest', ...SPECS, grepInvert: [FIRST_TAG, MAIN_TAG] },
     { name: 'screens', testDir: 'e2e/screens', testMatch: '*.audit.ts', fullyParallel: true },
     { name: 'bench', testDir: 'e2e', testMatch: '*.bench.ts', workers: 1 },
+    { name: 'readme', testDir: 'e2e', testMatch: 'readme.picture.ts' },
   ],
   use: {
     actionTimeout: STEP_MS,

@@ -6,12 +6,12 @@ import { expect, switchLanguage } from './test';
 export const WIDTH = { screen: 560, sheet: 800 };
 
 /** Saves an element as NAME.png and NAME.zh-CN.png. Without MANUAL_PICTURES, it only checks that the element is there. */
-export async function picture(name: string, target: Locator, width = WIDTH.screen) {
+export async function picture(name: string, target: Locator, width = WIDTH.screen, height = 1400) {
   await expect(target).toBeVisible();
   const [folder, page] = [process.env.MANUAL_PICTURES, target.page()];
   if (!folder) return;
   const size = page.viewportSize()!;
-  await page.setViewportSize({ width, height: 1400 });
+  await page.setViewportSize({ width, height });
   await page.mouse.move(0, 0);
   // A handle, because the locator's English name does not match in Chinese.
   const element = (await target.elementHandle())!;
