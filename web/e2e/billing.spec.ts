@@ -62,6 +62,7 @@ test('the operator’s rules bind a quote and a cancellation', async ({ page }) 
 
   await openAs(page, cluster, 'buyer@nanan.example');
   await describePart(page);
+  await page.locator('summary', { hasText: 'Terms' }).click();
   await expect(page.getByRole('list', { name: 'Terms' })).toContainText('Prices include 13%');
   await choose(page);
   const [admin, dialog] = [cluster.client(AdminService), page.getByRole('dialog')];
