@@ -134,7 +134,7 @@ test('the walk-through has the amounts that the manual states @main', async ({ p
     });
     await act(plant, 'Answer a rejection', 'Credit');
     for (const page of [buyer, plant]) await visit(page, '/billing');
-    await expect(region(buyer, 'Parts')).toContainText(`18¥39.33¥72.00${payable}`);
+    await expect(region(buyer, 'Parts')).toContainText(`18¥40.00¥720.00¥72.00-¥12.00${payable}`);
     expect(fenOf(credit)).toBe(fenOf(charged) - fenOf(payable));
     for (const text of [payable, vat]) await expect(region(buyer, 'Statement for')).toContainText(text);
     for (const text of [fee, income]) await expect(region(plant, 'Statement for')).toContainText(text);
