@@ -1,7 +1,9 @@
 import { BookingService } from '../../src/gen/millpool/v1/booking_pb';
 import { SlotService } from '../../src/gen/millpool/v1/slot_pb';
+import { listPrices, seedMill } from '../support/basket';
 import { choose, describePart, unfold } from '../support/buyer';
 import { midMonthClock } from '../support/cluster';
+import { plantSide, seedPurchase } from '../support/enquiry';
 import { file, pdf, sample } from '../support/files';
 import { BUYER, CONTACT, OPERATOR, PLANNER, region } from '../support/jobs';
 import { startPurchase } from '../support/purchase';
@@ -90,6 +92,27 @@ test('orders that are held, amended, short or at risk', async ({ page, start }) 
   await audit(page, 'order-at-risk', 'buyer /orders/:id', 'What would help');
 });
 
+test('parts that are not booked yet', async ({ page, start }) => {
+  const cluster = await start();
+  await seedMill(cluster);
+  await listPrices(cluster);
+  const plant = await plantSide(cluster, 'jialing');
+  await seedPurchase(cluster, ['转接板'], ['jialing']);
+  await plant.answer();
+  await seedPurchase(cluster, ['压板'], ['jialing']);
+  await plant.ask('孔是通孔吗？');
+  await seedPurchase(cluster, ['支架'], ['jialing']);
+
+  await openAs(page, cluster, BUYER, '/purchases');
+  const states = page.locator('.bought .status-pill');
+  await expect(states).toHaveText(['Waiting for a price', 'Reply to the plant', 'Ready to book']);
+  await audit(page, 'purchases-unbooked', 'buyer /purchases', 'Ready to book');
+
+  await page.getByRole('combobox', { name: 'Status' }).click();
+  await page.getByTitle('Waiting for you (2)').click();
+  await expect(page.locator('.order-link')).toHaveText(['压板', '转接板']);
+});
+
 test('machines by the hour', async ({ page, start }) => {
   const cluster = await start({ insecureDev: true, args: midMonthClock(2) });
   await seedAlliance(cluster);
@@ -110,6 +133,8 @@ test('machines by the hour', async ({ page, start }) => {
   await report(cluster, 'jialing-five-axis-4', { case: 'down', value: { reason: '主轴故障' } });
   await expect(page.getByText('The slot cannot be kept. Choose another')).toBeVisible();
   await audit(page, 'hourly-alternatives', 'buyer /orders/:id', slotAt('北碚'));
+  await visit(page, '/purchases');
+  await audit(page, 'purchases-hourly', 'buyer /purchases', row(page, 'By the hour'));
 });
 
 test('a remote session from each side', async ({ page, start }) => {

@@ -1,5 +1,5 @@
 import { createContext, useContext } from 'react';
-import { type Account, AccountKind } from '../gen/millpool/v1/billing_pb';
+import { type Account, AccountKind, type StatementPart } from '../gen/millpool/v1/billing_pb';
 import { type Translate, useT } from '../i18n';
 
 export type AccountRef = Pick<Account, 'kind' | 'id'>;
@@ -34,6 +34,7 @@ export function accountKindName(kind: AccountKind, t: Translate): string {
 export interface Names {
   buyerNames: Record<string, string>;
   memberNames: Record<string, string>;
+  parts?: StatementPart[];
 }
 
 /** The companies of the response that is being shown. Buyers and members may not list each other. */
@@ -46,4 +47,10 @@ export function useAccountName(): (account: AccountRef) => string {
     const names = account.kind === AccountKind.BUYER ? buyerNames : memberNames;
     return (Object.hasOwn(names, account.id) && names[account.id]) || account.id;
   };
+}
+
+/** The part that a booking makes, or else its id. */
+export function usePartName(): (bookingId: string) => string {
+  const { parts } = useContext(CompanyNames);
+  return (id) => parts?.find(({ bookingId }) => bookingId === id)?.part || id;
 }

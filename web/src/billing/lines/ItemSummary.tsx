@@ -4,6 +4,7 @@ import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { joined } from '../../lib/text';
 import { Pill } from '../../ui/Pill';
+import { usePartName } from '../accounts';
 import { entryName, operationName, sourceName, suppliesText } from './describe';
 
 /** Entries whose note is a person's own words, which no precise kind replaces. */
@@ -22,6 +23,7 @@ export function ItemSummary({
   children?: ReactNode;
 }): ReactNode {
   const [t, format] = [useT(), useFormat()];
+  const part = usePartName()(item.bookingId);
   const note = (!detail?.kind || WRITTEN.includes(item.kind)) && (detail ?? item).note;
   const supplies = suppliesText(detail, t, format);
   const evidence = item.kind === EntryKind.MACHINING && !detail?.fixedPrice ? item.evidence : undefined;
@@ -42,7 +44,7 @@ export function ItemSummary({
       {supplies && <div className="muted">{supplies}</div>}
       {note && <div className="muted">{note}</div>}
       <div className="small-print">
-        {joined(item.reference, item.valueDate, item.bookingId, operationName(item, t), company, refersTo)}
+        {joined(item.reference, item.valueDate, part, operationName(item, t), company, refersTo)}
       </div>
     </div>
   );

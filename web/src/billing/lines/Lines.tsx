@@ -5,7 +5,7 @@ import { useT } from '../../i18n';
 import { matches } from '../../lib/search';
 import { Pill } from '../../ui/Pill';
 import { type Column, PlainTable } from '../../ui/PlainTable';
-import { accountKey, type AccountRef, useAccountName } from '../accounts';
+import { accountKey, type AccountRef, useAccountName, usePartName } from '../accounts';
 import { Amount, amountColumn } from '../Amount';
 import { useDisputes } from '../api';
 import { useStamp } from '../dates';
@@ -28,6 +28,7 @@ interface Props {
 /** An account's lines, each of which opens its details. */
 export function Lines({ label, account, lines, search, isNarrow }: Props): ReactNode {
   const [t, stamp, accountName] = [useT(), useStamp(), useAccountName()];
+  const partName = usePartName();
   const [opened, setOpened] = useState<StatementLine>();
   const all = useDisputes().data;
   const against = all?.filter(({ respondentId }) => account.kind === AccountKind.MEMBER && respondentId === account.id);
@@ -51,6 +52,7 @@ export function Lines({ label, account, lines, search, isNarrow }: Props): React
         search,
         reference,
         bookingId,
+        partName(bookingId),
         entryName(line.item!.kind, line.detail, t),
         otherParty(line),
         `${line.entryId}`,

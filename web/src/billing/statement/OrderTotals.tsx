@@ -8,6 +8,7 @@ import { useFormat } from '../../lib/format';
 import { joined } from '../../lib/text';
 import { type Column, PlainTable } from '../../ui/PlainTable';
 import { Section } from '../../ui/Section';
+import { usePartName } from '../accounts';
 import { amountColumn } from '../Amount';
 import { gridFactorText } from '../lines/describe';
 import { sum } from '../money';
@@ -16,6 +17,7 @@ import { accountWords } from './words';
 /** A statement's amount, energy and carbon per booking. */
 export function OrderTotals({ statement }: { statement: Statement }): ReactNode {
   const [t, format, { role }] = [useT(), useFormat(), usePerson()];
+  const partName = usePartName();
   const quantity = (title: string, valueOf: (row: BookingTotals) => bigint, scale: number): Column<BookingTotals> => {
     const show = (value: bigint): string => format.number(Number(value) / scale, 2);
     return { title, isFigure: true, cell: (row) => show(valueOf(row)), total: (rows) => show(sum(rows, valueOf)) };
@@ -23,9 +25,7 @@ export function OrderTotals({ statement }: { statement: Statement }): ReactNode 
   const hasEnergy = statement.bookings.some((row) => row.energyWh !== 0n);
   if (!hasEnergy) return null;
 
-  const parts = new Map(statement.parts.map(({ bookingId, part }) => [bookingId, part]));
-  const nameOf = ({ bookingId, reference }: BookingTotals): string =>
-    joined(reference, parts.get(bookingId) || bookingId);
+  const nameOf = ({ bookingId, reference }: BookingTotals): string => joined(reference, partName(bookingId));
 
   const columns: Column<BookingTotals>[] = [
     {

@@ -26,7 +26,6 @@ function PartCell({ part, buyer }: { part: StatementPart; buyer?: string }): Rea
   const { money } = useFormat();
   const { quantity, piecePriceFen, workFen, deliveries, piecesUnsent } = part;
   const work = piecePriceFen === undefined ? t('Subtotal', '货款') : `${quantity} × ${money(piecePriceFen)} =`;
-  const notes = deliveries.map(({ number, pieces }) => t(`${number} (${pieces} pcs)`, `${number}（${pieces} 件）`));
 
   return (
     <div className="billing-text billed-part">
@@ -37,9 +36,13 @@ function PartCell({ part, buyer }: { part: StatementPart; buyer?: string }): Rea
           <div key={title}>{`${title} ${money(fenOf(part))}`}</div>
         ))}
       </div>
-      <div className="small-print">
-        {joined(buyer, notes.length > 0 && t('Delivery note ', '送货单 ') + notes.join(t(', ', '、')))}
-      </div>
+      <div className="small-print">{buyer}</div>
+      {deliveries.map(({ number, pieces }) => (
+        <div key={number} className="small-print">
+          {t('Delivery note ', '送货单 ')}
+          <span className="billed-note">{number}</span> {t(`(${pieces} pcs)`, `（${pieces} 件）`)}
+        </div>
+      ))}
       {piecesUnsent > 0 && (
         <Pill tone="warning">{t(`${piecesUnsent} not sent yet`, `${piecesUnsent} 件尚未发货`)}</Pill>
       )}
