@@ -233,6 +233,16 @@ pub fn relative(seconds: i64, clock: &Clock) -> String {
     }
 }
 
+/// A recorded event's time and age. It may have happened after the command read its clock.
+pub(crate) fn past_time(seconds: i64, clock: &Clock) -> String {
+    format!("{} ({})", time(seconds, clock), age(seconds, clock))
+}
+
+/// How long ago a recorded event was: "2 h ago", and never "in 2 s".
+pub(crate) fn age(seconds: i64, clock: &Clock) -> String {
+    relative(seconds.min(clock.now_s()), clock)
+}
+
 /// A machine class.
 pub fn class(class: MachineClass) -> &'static str {
     match class {
@@ -401,6 +411,7 @@ mod tests {
         assert_eq!(relative(utc.now_s() + 432_000, &utc), "in 5 d");
         assert_eq!(relative(utc.now_s() - 60, &utc), "1 min ago");
         assert_eq!(relative(utc.now_s(), &utc), "now");
+        assert_eq!(age(utc.now_s() + 14, &utc), "now");
     }
 
     #[test]

@@ -16,6 +16,7 @@
 //! **Invariant:** this crate uses neither the solver nor the replicated state. It reaches a cluster only
 //! through the public API, so any client can do what the command does.
 
+mod alliance_time;
 pub mod args;
 pub mod client;
 pub mod commands;
@@ -69,6 +70,22 @@ pub struct Surroundings<'a> {
 
 /// Runs the command with these words, the first being its name, and answers with its exit code.
 pub fn run(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u8> {
+    run_by(words, around, TimeSource::Given)
+}
+
+/// The same as [`run`], but a cluster with a simulated clock decides what time it is.
+#[doc(hidden)]
+pub fn run_in_alliance_time(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u8> {
+    run_by(words, around, TimeSource::Alliance)
+}
+
+#[derive(PartialEq, Eq)]
+enum TimeSource {
+    Given,
+    Alliance,
+}
+
+fn run_by(words: Vec<String>, around: Surroundings<'_>, time: TimeSource) -> LocalBoxFuture<'_, u8> {
     Box::pin(async move {
         let (cli, matches) = match parse_words(&words) {
             Ok(parsed) => parsed,
@@ -77,6 +94,10 @@ pub fn run(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u
         let (display, mut clock) = (cli.display, around.clock);
         if display.utc {
             clock.zone = TimeZone::UTC;
+        }
+        if time == TimeSource::Alliance && alliance_time::matters_to(&cli.command) {
+            let simulated = alliance_time::simulated_now(&cli.connection, &around.environment).await;
+            clock.now = simulated.unwrap_or(clock.now);
         }
         let colour = match display.color {
             args::Colour::Always => true,

@@ -1,6 +1,6 @@
 //! `millpool`: the command-line client.
 //!
-//! This file passes the process's arguments, streams, clock and environment to [`run`], which does the rest.
+//! This file passes the process's arguments, streams, clock and environment to [`run_in_alliance_time`], which does the rest.
 
 mod program;
 
@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use millpool_cli::connection::Environment;
 use millpool_cli::failure::EXIT_USAGE;
 use millpool_cli::parse::Clock;
-use millpool_cli::{Surroundings, run};
+use millpool_cli::{Surroundings, run_in_alliance_time};
 use program::signals::Interrupt;
 use program::terminal;
 use std::io::{IsTerminal as _, stderr, stdout};
@@ -41,7 +41,7 @@ fn main() -> ExitCode {
         terminal: stdout().is_terminal().then(terminal::width),
         interrupted: Box::pin(interrupt.wait()),
     };
-    let exit_code = runtime.block_on(run(arguments, surroundings));
+    let exit_code = runtime.block_on(run_in_alliance_time(arguments, surroundings));
 
     interrupt.reraise_ctrl_c();
     // Do not wait for a DNS lookup that is still running.

@@ -494,6 +494,10 @@ pub(super) fn print(
         format!("{} CO2e as quoted ({})", display::carbon(carbon.total_g), carbon.grid_factors.join(", "))
     });
     let or_nothing = |s: i64| if s == 0 { String::new() } else { at(s) };
+    let booked = match booking.created_at_s {
+        0 => String::new(),
+        at_s => display::past_time(at_s, &clock),
+    };
     output.particulars(&[
         ("stage", display::order_stage(booking.stage())),
         ("reference", order.reference.clone()),
@@ -507,7 +511,7 @@ pub(super) fn print(
         ("delivered", delivered(booking)),
         ("carbon", carbon),
         ("hold expires", or_nothing(booking.hold_expires_at_s)),
-        ("booked", or_nothing(booking.created_at_s)),
+        ("booked", booked),
     ])?;
     output.particulars(&super::billing::terms::rows(booking.commercial_terms))?;
     if !booking.assignments.is_empty() {

@@ -542,13 +542,13 @@ fn print(session: Option<&Session>, view: Option<&SessionView>, output: &mut Out
     let ended = if open {
         String::new()
     } else {
-        format!("{}: {}", at(session.closed_at_s), closed_because(session, &clock))
+        format!("{}: {}", display::past_time(session.closed_at_s, &clock), closed_because(session, &clock))
     };
     output.particulars(&[
         ("booking", format!("{}, operation {}", session.booking_id, session.operation)),
         ("machine", format!("{} in {}", session.machine_id, session.plant_id)),
         ("holder", session.holder.clone()),
-        ("opened", at(session.opened_at_s)),
+        ("opened", display::past_time(session.opened_at_s, &clock)),
         ("until", at(session.closes_at_s)),
         ("ended", ended),
         ("state", state),

@@ -296,7 +296,7 @@ pub fn optimisation(plan: &PlanSummary, output: &Output) -> String {
     format!(
         "{} ({}): {} → {}, bound {}, gap {}, {} moved, took {} ms",
         display::time(last.at_s, &output.clock),
-        display::relative(last.at_s, &output.clock),
+        display::age(last.at_s, &output.clock),
         display::amount(last.cost_before_fen),
         display::amount(last.cost_fen),
         display::amount(last.bound_fen),

@@ -41,6 +41,12 @@ impl Clock {
         self.now_ms().div_euclid(1000)
     }
 
+    /// Whether it runs faster than the wall clock.
+    #[doc(hidden)]
+    pub fn is_fast(&self) -> bool {
+        self.scale > 1
+    }
+
     /// How much of the alliance's time passes in `wall` of the wall clock, seconds, rounded up.
     pub fn stretch_s(&self, wall: Duration) -> i64 {
         (wall.as_millis() as i64).saturating_mul(self.scale).saturating_add(999).div_euclid(1000)

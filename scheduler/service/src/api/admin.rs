@@ -55,6 +55,7 @@ pub(super) async fn get_status(
         restorations: state.restorations().iter().map(snapshot::restoration).collect(),
         commit: core.built_from(),
         is_drill: core.is_drill(),
+        simulated_now_s: if core.clock.is_fast() { core.clock.now_s() } else { 0 },
     })
 }
 
