@@ -31,7 +31,7 @@ async function start(page: Page, isDemo: boolean) {
   }
 
   const { nowMs } = (await (await fetch(`${cluster.url}/auth/session`)).json()) as { nowMs: string };
-  await book(cluster, 'buyer:visitor', { dueS: BigInt(nowMs) / 1000n + 23n * 3600n });
+  await book(cluster, 'buyer:visitor', { dueS: BigInt(nowMs) / 1000n + 23n * 3600n, details: { part: '安装底板' } });
   await page.goto(`${cluster.url}/sign-in?demo=start`);
 }
 
@@ -42,9 +42,12 @@ const figure = (page: Page, name: string) => page.getByRole('group', { name, exa
 test('the demo opens on the results, and its banner switches roles', async ({ page }) => {
   await start(page, true);
   await expect(title(page)).toHaveText('Results');
-  await expect(figure(page, 'Open orders on track')).toContainText('1 / 1');
-  await expect(figure(page, 'Production cost')).toContainText(/First come(¥[1-9]\d+)As planned\1$/);
-  await expect(banner(page)).toContainText('The clock runs 2 times as fast: an hour passes in 30 min.');
+  await expect(page.getByRole('main')).toContainText('Millpool sells machine shops’ idle hours');
+  await expect(figure(page, 'Pool orders on time')).toContainText('1 / 1');
+  await expect(figure(page, 'A plant earns from lending')).toContainText(/¥0 to ¥[1-9]/);
+  await expect(figure(page, 'Own orders on time')).toContainText('Shown once three plants have some');
+  await expect(figure(page, 'Production cost')).toContainText(/First come(¥[1-9]\d+)Millpool\1$/);
+  await expect(banner(page)).toContainText('An hour passes in 30 min.');
 
   for (const role of ['Buyer', 'Plant', 'Auditor', 'Operator']) {
     await button(banner(page), role).click();
@@ -69,10 +72,14 @@ test('each scene signs in as its role, and shows before and after', async ({ pag
   await expect(title(page)).toHaveText('Results');
 
   await button(page, 'Break a machine').click();
-  await button(dialog, 'Stop it for 24 hours').click();
-  await expect(cells('b000001')).toHaveText(['b000001', /嘉陵精密.*On time/, /北碚机械.*On time/]);
+  await button(dialog, 'Stop it for three days').click();
+  await expect(dialog.getByRole('status')).toHaveText('Replanning…');
+  await expect(cells('安装底板')).toHaveText(['安装底板', /late$/, /On time北碚机械/], { timeout: 30_000 });
+  await expect(figure(page, 'On time without replanning')).toContainText('0 / 1');
+  await expect(figure(page, 'On time after replanning')).toContainText('1 / 1');
   await button(dialog, 'Close').click();
 
+  await addPlant(cluster, 'banan', '巴南机械', ['mill'], 150);
   await button(page, 'Add a rush order').click();
   await button(dialog, 'Book it as a rush order').click();
   await expect(cells('Machines')).toHaveText(['1', '2']);
@@ -90,6 +97,21 @@ test('each scene signs in as its role, and shows before and after', async ({ pag
   await expect(page.getByRole('main')).toContainText(/¥[\d,.]+\s*(–|to)\s*¥?\d/);
 });
 
+// `millpool-demo --seconds N` calls the real route, and checks the failover.
+test('the banner shows the failover that the demo program reports', async ({ page }) => {
+  const json = { killedNode: 1, newLeader: 3, takeoverMs: 840, bookings: 12, bookingsLost: 0 };
+  await page.route('**/demo/failover', (route) => route.fulfill({ json }));
+  await start(page, true);
+  await expect(title(page)).toHaveText('Results');
+
+  await button(page, 'Kill the leader').click();
+  await expect(page.getByRole('dialog')).toContainText('Node 1 leads.');
+  await button(page, 'Kill it while buyers book').click();
+  await expect(figure(page, 'Took over')).toContainText('Node 3After 0.8 s');
+  await expect(figure(page, 'Bookings lost')).toContainText('0Of 12');
+  await expect(page.getByRole('dialog')).toContainText('Node 3 leads.');
+});
+
 test('outside the demo, its addresses sign nobody in and load none of its code', async ({ page }) => {
   const loaded: string[] = [];
   page.on('request', (request) => loaded.push(request.url()));
@@ -104,4 +126,7 @@ test('outside the demo, its addresses sign nobody in and load none of its code',
   await expect(figure(page, 'Open bookings')).toBeVisible();
   await expect(banner(page).or(page.getByRole('dialog'))).toHaveCount(0);
   expect(loaded.filter((url) => /DemoBanner|Breakdown/.test(url))).toEqual([]);
+
+  const kill = await page.request.post(`${cluster.url}/demo/failover`, { headers: { 'x-requested-with': 'test' } });
+  expect(kill.ok()).toBe(false);
 });

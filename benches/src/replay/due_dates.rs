@@ -1,4 +1,4 @@
-//! The buyers' due dates. The demo's orders are all in a rush, and want their parts in about 40 hours.
+//! The buyers' due dates. The generated orders are all in a rush, and want their parts in about 40 hours.
 
 use millpool_alliance::Order;
 use millpool_alliance::window::floor_tick;

@@ -4,7 +4,7 @@ use clap::Parser;
 use std::path::PathBuf;
 
 /// Runs an alliance of 23 members on this machine: three coordinators, the plants' agents with simulated
-/// machines, and buyers who order through an ordinary week. It kills the leader once, and checks every promise at the end.
+/// machines, and buyers who order through an ordinary week. It checks every promise at the end.
 #[derive(Parser, Clone, Debug)]
 #[command(
     name = "millpool-demo",
@@ -13,8 +13,8 @@ use std::path::PathBuf;
     after_help = "\
 Examples:
   millpool-demo                 runs until Ctrl-C, and prints commands to try meanwhile
-  millpool-demo --seconds 90    stops after 90 seconds
-  millpool-demo --stress        places two weeks of orders within a minute
+  millpool-demo --seconds 90    kills the leader once, and stops after 90 seconds
+  millpool-demo --stress        places all orders within a minute
 
 Exit codes: 0 every promise and invariant held, 1 one was violated (the output names it), 2 the demo could not run."
 )]
@@ -25,7 +25,7 @@ pub(crate) struct Args {
     /// Orders that the buyers place; fewer if --seconds ends first
     #[arg(long, value_name = "N", default_value_t = 720)]
     pub(crate) orders: usize,
-    /// Place the orders within a minute, instead of 72 on each working day of the alliance
+    /// Place the orders within a minute, instead of filling 40 % of the alliance's staffed hours
     #[arg(long)]
     pub(crate) stress: bool,
     /// Random seed

@@ -91,11 +91,14 @@ pub(crate) async fn close(stage: Stage, outage: Option<Outage>) -> anyhow::Resul
     let agreed_at = agreed.map_err(|fault| faults.push(fault)).ok();
     let drawing = draw(&bin_dir, &cluster, &alliance, &args.data).await?;
     let tally = market.tally().clone();
-    let tasks_waiting = visitor::waiting_tasks(&cluster, &stage.visitor_member).await?.len();
+    let tasks_waiting = visitor::waiting_tasks(&cluster).await?.len();
     let mut seen = observer.seen();
     drop(observer);
     // The observer samples, and may have missed that optimisation.
     seen.moved = seen.moved.max(stage.moved.unwrap_or(0));
+    if let Some(lost) = outage.map(|outage| outage.bookings_lost).filter(|lost| *lost > 0) {
+        faults.push(Fault::new("a failover loses nothing", format!("{lost} bookings were missing after it")));
+    }
     if stage.moved == Some(0) {
         faults.push(Fault::new("the plan improves in the background", "no optimisation moved anything"));
     }

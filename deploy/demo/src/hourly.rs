@@ -14,23 +14,24 @@ use tokio::sync::watch;
 
 /// The machine with the simulated control.
 pub(crate) const MACHINE: &str = "simulated-5x";
+/// Its plant, which plans no own work. So its idle hours count in nobody's utilisation.
+pub(crate) const PLANT: &str = "yew";
 const PROGRAM_NAME: &str = "O1001.nc";
 const PROGRAM: &str = "%\nO1001 (SAMPLE)\nG21 G90 G54\nT1 M6\nS3000 M3\nG0 X0. Y0. Z5.\nG1 Z-1. F200.\nX80.\nY50.\nX0.\nY0.\nG0 Z50.\nM30\n%\n";
 /// The pause between the simulated machinist's rounds.
 const ROUND: Duration = Duration::from_secs(2);
 
-/// Adds the simulated machine to a plant, and opts it in with the five-axis machines and every third other one. It takes only wax,
+/// Adds the simulated machine to its plant, and opts it in with the five-axis machines and every third other one. It takes only wax,
 /// so that ordinary orders leave it free.
 pub(crate) async fn prepare(
     operator: &Client,
     alliance: &Alliance,
-    plant_id: &str,
     data_dir: &Path,
 ) -> anyhow::Result<v1::Machine> {
     std::fs::write(data_dir.join(PROGRAM_NAME), PROGRAM)?;
     let machine = v1::Machine {
         id: MACHINE.into(),
-        plant_id: plant_id.into(),
+        plant_id: PLANT.into(),
         name: "模拟机床 SIMULATED".into(),
         class: MachineClass::FiveAxis.into(),
         axes: 5,
@@ -81,7 +82,7 @@ pub(crate) fn invitation(web_url: &str, data_dir: &Path) -> String {
         "to try remote operation, sign in as buyer and book an early slot of the SIMULATED machine:\n\n  \
          {web_url}/hourly?class=five-axis&minutes=480\n\n  \
          Open the session, send {}, store the job and start it. A simulated machinist releases the\n  \
-         program, and consents after your first start has been refused. Sign in as plant to withdraw that consent.\n",
+         program, and consents after your first start has been refused. Sign in as machinist to withdraw that consent.\n",
         data_dir.join(PROGRAM_NAME).display()
     )
 }

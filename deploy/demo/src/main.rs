@@ -8,9 +8,9 @@
 //! | Set-up, and the clock of each phase | [`stage`], [`pace`] |
 //! | Sample data | [`names`], [`drawings`], [`hourly`] |
 //! | Simulated buyers and staff | [`market`], [`week`], [`staff`], [`estimators`] |
-//! | One order from booking to inspection | [`shaft`] |
+//! | The past week, and one order from booking to inspection | [`past`], [`shaft`] |
 //! | Failover and optimisation | [`outage`], [`optimisation`], [`observe`] |
-//! | Sign-ins and tasks for a visitor | [`visitor`] |
+//! | The web address, sign-ins and tasks for a visitor | [`gateway`], [`visitor`] |
 //! | Final checks and settlement | [`closing`], [`month_end`] |
 //! | Output | [`screen`], [`report`] |
 
@@ -19,6 +19,7 @@ mod closing;
 mod drawings;
 mod estimators;
 mod exit;
+mod gateway;
 mod hourly;
 mod market;
 mod month_end;
@@ -27,6 +28,7 @@ mod observe;
 mod optimisation;
 mod outage;
 mod pace;
+mod past;
 mod report;
 mod run;
 mod screen;

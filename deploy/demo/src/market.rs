@@ -136,11 +136,10 @@ impl Market {
 
     async fn keep(&self, appointment: Appointment, clock: AllianceClock, slot: OwnedSemaphorePermit) {
         let Appointment { number, wish, from_s, .. } = appointment;
-        let request_id = format!("demo-{}-{number}", self.run);
         let order = crate::names::describe(wish.order(from_s, clock.now_s()), wish.buyer, number);
         self.tally().asked += 1;
         let client = self.client_of(wish.buyer);
-        let request = BookRequest { request_id, order: Some(order.clone()), ..BookRequest::default() };
+        let request = self.request(number, order.clone());
         let request = match wish.intent {
             Intent::Quoted(objective) => match self.quoted(&client, order, objective).await {
                 Some(option) => {
@@ -160,6 +159,17 @@ impl Market {
             Intent::Cancelled => self.cancel(&client, &booking).await,
             _ => {}
         }
+    }
+
+    /// Books an order in one step; None if that fails.
+    pub(crate) async fn book_directly(&self, buyer: &str, number: usize, order: Order) -> Option<Booking> {
+        self.tally().asked += 1;
+        self.book(&self.client_of(buyer), buyer, self.request(number, order)).await
+    }
+
+    fn request(&self, number: usize, order: Order) -> BookRequest {
+        let request_id = format!("demo-{}-{number}", self.run);
+        BookRequest { request_id, order: Some(order), ..BookRequest::default() }
     }
 
     /// The option that is best by a measure, if there is any.

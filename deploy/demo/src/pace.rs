@@ -3,6 +3,7 @@
 //! The market runs on the fast clock. Set-up and checks run on a slow one, so that no window, offer or slot can expire under
 //! them. A coordinator reads its clock settings at start-up, so each change restarts the cluster on its stored data.
 
+use crate::week::office_time;
 use millpool_demo::clock::{AllianceClock, wall_ms};
 use millpool_demo::cluster::Cluster;
 use millpool_demo::patience::PATIENCE;
@@ -25,9 +26,9 @@ impl Pace {
     /// For the tour of remote operation. The simulated control's start delay takes 3 s, and a day's slot outlasts [`PATIENCE`].
     pub(crate) const TOUR: Self = Self { scale: 60 };
 
-    /// The clock of the set-up, which starts on the next Monday at 06:00.
+    /// The clock of the set-up, which starts when the offices open on the next Monday.
     pub(crate) fn first(self) -> AllianceClock {
-        AllianceClock::from_monday(wall_ms(), self.scale.min(SLOW_SCALE))
+        self.slow(office_time(AllianceClock::from_monday(wall_ms(), SLOW_SCALE).now_s()))
     }
 
     /// A slow clock that continues from `at_s`.

@@ -6,7 +6,7 @@ use crate::outage::Outage;
 use comfy_table::{Cell, CellAlignment, Table, presets};
 use hdrhistogram::Histogram;
 use jiff::{Timestamp, tz::TimeZone};
-use millpool_demo::alliance::{Alliance, DAY_S, TIME_ZONE};
+use millpool_demo::alliance::{Alliance, TIME_ZONE};
 use millpool_demo::checks::Fault;
 use millpool_demo::checks::evidence::Evidence;
 use millpool_demo::checks::promises::Promises;
@@ -202,15 +202,15 @@ fn lent_and_booked(evidence: &Evidence, span: Window) -> (i64, i64) {
 
 fn optimisation(report: &Report) -> Vec<(&'static str, String)> {
     let summary = report.evidence.plan.summary.unwrap_or_default();
-    let mut rows = vec![("plan cost", money(summary.cost_fen))];
+    let mut rows = Vec::new();
     match &summary.last_optimisation {
         Some(last) => rows.push((
             "last optimisation",
             format!(
-                "cost {} before, {} after; bound {}; gap {}",
-                money(last.cost_before_fen),
-                money(last.cost_fen),
-                money(last.bound_fen),
+                "objective {} before, {} after; bound {}; gap {}",
+                last.cost_before_fen / 100,
+                last.cost_fen / 100,
+                last.bound_fen / 100,
                 share(last.cost_fen - last.bound_fen, last.cost_fen)
             ),
         )),
@@ -228,9 +228,10 @@ fn comparison(compared: &ComparePlanResponse) -> Vec<(&'static str, String)> {
     let describe = |measures: Option<PlanMeasures>| {
         let measures = measures.unwrap_or_default();
         format!(
-            "{} miss their promise; {} h past due dates; {} h of changeovers; production cost {}",
-            measures.orders_after_promise,
+            "{} late for their buyers, by {} h in all; {} h to finish one; {} h of changeovers; cost {}",
+            measures.orders_after_due,
             measures.after_due_s / 3600,
+            measures.flow_s / 3600 / i64::from((compared.orders - compared.orders_unplaced).max(1)),
             measures.changeover_s / 3600,
             money(measures.cost_fen)
         )
@@ -278,7 +279,10 @@ pub(crate) fn outage(cost: &Outage) -> String {
         Some(gap) => format!("{:.2} s without an acknowledged write", gap.as_secs_f64()),
         None => "no writes were attempted around it".to_owned(),
     };
-    format!("leader {} was killed, node {} took over: {without}", cost.died, cost.leads)
+    format!(
+        "leader {} was killed, node {} took over: {without}; {} of {} bookings lost",
+        cost.died, cost.leads, cost.bookings_lost, cost.bookings
+    )
 }
 
 /// The plan's figures in a few words.
@@ -288,29 +292,27 @@ pub(crate) fn plan_in_brief(summary: &PlanSummary) -> String {
         None => String::new(),
     };
     format!(
-        "{} open bookings, {} machine hours, cost {}{gap}, {} at risk",
+        "{} open bookings, {} machine hours{gap}, {} at risk",
         summary.bookings_open,
         summary.booked_s / 3600,
-        money(summary.cost_fen),
         summary.bookings_at_risk
     )
 }
 
-/// Commands to paste, while it runs. Times are the alliance's own.
-pub(crate) fn invitation(endpoints: &[String], bin_dir: &Path, now_s: i64) -> String {
+/// Commands to paste, while it runs.
+pub(crate) fn invitation(endpoints: &[String], bin_dir: &Path) -> String {
     let millpool = shortest(&bin_dir.join("millpool"));
     let millpool = format!("{millpool} --endpoints {}", endpoints.join(","));
-    let (due, until) = (instant(now_s + 5 * DAY_S), instant(now_s + DAY_S));
     format!(
         "buyers, machines and optimisation keep running until Ctrl-C. Try, in another terminal:\n\
          \n  {millpool} status\
-         \n  {millpool} plan --until {until} --bars\
+         \n  {millpool} plan --until +1d --bars\
          \n  MILLPOOL_TOKEN=buyer:heron {millpool} list\
          \n  MILLPOOL_TOKEN=buyer:visitor {millpool} todo\
          \n  MILLPOOL_TOKEN=buyer:visitor {millpool} timeline b000001\
          \n  MILLPOOL_TOKEN=buyer:heron {millpool} quote --quantity 20 --material aluminium \\\
          \n      --size 200x120x60 --mass 3kg --op \"five-axis family=F1 setup=20m run=6m tol=20\" \\\
-         \n      --op \"cmm family=F2 run=90s\" --due {due} --details\
+         \n      --op \"cmm family=F2 run=90s\" --due +5d --details\
          \n  MILLPOOL_TOKEN=buyer:heron {millpool} watch\n"
     )
 }

@@ -1,10 +1,10 @@
-//! The demo's steps: set-up, the buyers' week with a failover, and the checks.
+//! The demo's steps: set-up, the buyers' week, and the checks.
 
 use crate::args::Args;
 use crate::outage::{self, Outage};
 use crate::screen::{Scene, Screen};
 use crate::stage::{self, Stage};
-use crate::{closing, month_end, report, visitor};
+use crate::{closing, gateway, month_end, report};
 use millpool_demo::interrupt::interrupted;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
@@ -14,7 +14,7 @@ use tokio::task::JoinSet;
 const CHECKS: Duration = Duration::from_secs(12);
 /// The market stays open this long even if the set-up has used up `--seconds`.
 const MARKET_MIN: Duration = Duration::from_secs(15);
-/// Without `--seconds`, the leader is killed after half of this time, and `--stress` places its orders within it.
+/// Without `--seconds`, `--stress` places its orders within this time.
 const ORDERS_WITHIN: Duration = Duration::from_secs(60);
 
 /// Runs the demonstration, and answers with the number of broken promises and invariants.
@@ -52,7 +52,7 @@ async fn twice_interrupted() {
     interrupted().await;
 }
 
-/// The buyers' week, with the leader's death in it. Ends by time, or when told to stop.
+/// The buyers' week. It ends by time, or when told to stop. Returns the last failover.
 async fn play(
     stage: &mut Stage,
     screen: &mut Screen,
@@ -62,28 +62,51 @@ async fn play(
     let total = stage.args.seconds.map(Duration::from_secs);
     let left = total.map(|total| total.saturating_sub(screen.elapsed() + CHECKS).max(MARKET_MIN));
     let trading = left.map_or(ORDERS_WITHIN, |left| left.mul_f64(0.62));
-    let (began, clock) = (Instant::now(), stage.cluster.clock());
-    let arrivals = stage.week.arrivals(&stage.args, &stage.alliance, clock, trading);
-    let mut buyers = stage.market.trade(arrivals, clock, stopped);
+
+    let began = Instant::now();
+    let clock = stage.cluster.clock();
+    let mut buyers = stage.market.trade(stage.week.arrivals(&stage.args, clock, trading), clock, stopped);
+
+    // In an unattended run, nobody else presses the banner's button.
+    let mut stand_in = JoinSet::new();
+    if total.is_some() {
+        let web_url = stage.gateway.url.clone();
+        stand_in.spawn(async move {
+            tokio::time::sleep(trading / 2).await;
+            gateway::request_kill(web_url).await
+        });
+    }
+
     let mut outage = None;
-    while !*stopped.borrow() && (outage.is_none() || left.is_none_or(|left| began.elapsed() < left)) {
-        if outage.is_none() && began.elapsed() >= trading / 2 {
-            screen.say("killing the leader with SIGKILL while the buyers keep booking");
-            let burst =
-                stage.market.trade(stage.week.failover(&stage.alliance, clock.now_s()), clock, stopped);
-            let cost = outage::kill_leader(&mut stage.cluster, &stage.market, burst).await?;
-            screen.say(&report::outage(&cost));
-            outage = Some(cost);
-            if total.is_none() {
-                screen.say(&report::invitation(&stage.cluster.endpoints(), &stage.bin_dir, clock.now_s()));
-                screen.say(&visitor::sign_ins(&stage.web_url));
-            }
+    while !*stopped.borrow() && (!stand_in.is_empty() || left.is_none_or(|left| began.elapsed() < left)) {
+        if let Ok(request) = stage.gateway.kills.try_recv() {
+            let result = fail_over(stage, screen, stopped).await?;
+            let _visitor_has_left = request.send(result);
+            outage = Some(result);
+        }
+        if let Some(pressed) = stand_in.try_join_next() {
+            pressed??;
         }
         tick(stage, screen).await?;
         while buyers.try_join_next().is_some() {}
     }
+
     let _ = stop.send(true);
     wait_for(&mut buyers, stage, screen).await?;
+    Ok(outage)
+}
+
+async fn fail_over(
+    stage: &mut Stage,
+    screen: &Screen,
+    stopped: &watch::Receiver<bool>,
+) -> anyhow::Result<Outage> {
+    screen.say("killing the leader with SIGKILL while the buyers keep booking");
+    let clock = stage.cluster.clock();
+    let burst = stage.market.trade(stage.week.failover(clock.now_s()), clock, stopped);
+
+    let outage = outage::kill_leader(&mut stage.cluster, &stage.market, burst).await?;
+    screen.say(&report::outage(&outage));
     Ok(outage)
 }
 

@@ -26,7 +26,7 @@ const REJECTED: u32 = 2;
 const FIXTURE_FEN: i64 = 18_000;
 
 /// One company's part in the order.
-struct Party {
+pub(crate) struct Party {
     client: Client,
     booking_id: String,
 }
@@ -135,7 +135,11 @@ fn saying(text: &str) -> ActRequest {
     ActRequest { text: text.into(), ..Default::default() }
 }
 
-async fn book(client: Client, buyer: &str, alliance: &Alliance, now_s: i64) -> anyhow::Result<Party> {
+/// Books the shaft, and returns its buyer.
+pub(crate) async fn book(cluster: &Cluster, buyer: &str, alliance: &Alliance) -> anyhow::Result<Party> {
+    let client = cluster.client(&format!("buyer:{buyer}"), 0)?;
+    let now_s = cluster.clock().now_s();
+
     let has =
         |plant: &v1::Plant, class| alliance.machines_of(&plant.id).any(|machine| machine.class() == class);
     let specialists = alliance
@@ -192,18 +196,8 @@ async fn with_costlier_turning(buyer: &Client, order: &v1::Order) -> anyhow::Res
     Ok(second.map(|option| v1::Option { promised_by_s: option.flexible_promised_by_s, ..option }))
 }
 
-/// Plays the order through. Returns the milling job, and an account of what happened.
-pub(crate) async fn run(
-    cluster: &mut Cluster,
-    alliance: &Alliance,
-    buyer: &str,
-    pace: Pace,
-) -> anyhow::Result<(PlantJob, String)> {
-    let opens_s = office_time(cluster.clock().now_s());
-    pace.skip_to(cluster, opens_s).await?;
-
-    let buyer =
-        book(cluster.client(&format!("buyer:{buyer}"), 0)?, buyer, alliance, cluster.clock().now_s()).await?;
+/// Plays the order through, and returns an account of what happened.
+pub(crate) async fn run(cluster: &mut Cluster, buyer: Party, pace: Pace) -> anyhow::Result<String> {
     let party = |token: &str| {
         anyhow::Ok(Party { client: cluster.client(token, 0)?, booking_id: buyer.booking_id.clone() })
     };
@@ -272,5 +266,5 @@ pub(crate) async fn run(
         milling.plant_name,
         money(charged_fen)
     );
-    Ok((milling, story))
+    Ok(story)
 }

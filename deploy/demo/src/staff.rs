@@ -50,16 +50,15 @@ pub(crate) async fn register(
     try_join_all(plants).await.map(drop)
 }
 
-/// Works until `stop` is set, and returns the unexpected refusals. The visitor's member keeps its list for the visitor.
+/// Works until `stop` is set, and returns the unexpected refusals.
 pub(crate) fn start(
     cluster: &Cluster,
     alliance: &Alliance,
-    visitor_member: &str,
     clock: AllianceClock,
     stop: watch::Receiver<bool>,
 ) -> anyhow::Result<JoinHandle<Vec<Fault>>> {
     let buyers = BUYERS.into_iter().chain([spreadsheets::BUYER]).map(|id| (format!("buyer:{id}"), false));
-    let members = alliance.members.iter().map(|it| (format!("member:{}", it.id), it.id == visitor_member));
+    let members = alliance.members.iter().map(|it| (format!("member:{}", it.id), it.id == visitor::PLANT));
     let mut companies = Vec::new();
     for (number, (token, is_visitor)) in buyers.chain(members).enumerate() {
         companies.push((cluster.client(&token, number)?, is_visitor));
@@ -97,9 +96,9 @@ async fn take_turn(client: &Client, is_visitor: bool, now_s: i64) -> Result<(), 
     join_all(steps).await.into_iter().try_for_each(|result| result.map(drop))
 }
 
-/// At the visitor's plant, the staff answer only reviews that are about to expire, and never the prepared one.
+/// At the visitor's plant, the staff take only steps that are about to be due, and never the prepared review.
 fn is_for_staff(todo: &Todo, is_visitor: bool, now_s: i64) -> bool {
-    let is_expiring = todo.kind() == TodoKind::ReviewJob && todo.due_s <= now_s + AHEAD_S;
+    let is_expiring = todo.due_s <= now_s + AHEAD_S;
     !todo.is_waiting && (!is_visitor || is_expiring && todo.booking_id != visitor::TO_REVIEW)
 }
 

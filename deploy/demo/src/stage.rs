@@ -1,10 +1,12 @@
 //! Set-up: the cluster, the alliance and its backlog on the slow clock, and then the start of the week on the fast one.
 
 use crate::args::Args;
+use crate::gateway::Gateway;
 use crate::market::Market;
 use crate::observe::Observer;
 use crate::optimisation::{self, WORTH_OPTIMISING};
 use crate::pace::{self, NO_SEARCH, Pace, SEARCH_MS};
+use crate::past::PastWeek;
 use crate::screen::Screen;
 use crate::week::{Week, office_time};
 use crate::{estimators, hourly, month_end, report, shaft, staff, visitor};
@@ -13,7 +15,7 @@ use millpool_cli::client::Client;
 use millpool_demo::agents::{Agents, Fate};
 use millpool_demo::alliance::{Alliance, Blueprint, DAY_S, ZONE_OFFSET_S};
 use millpool_demo::checks::Fault;
-use millpool_demo::clock::wall_ms;
+use millpool_demo::clock::{AllianceClock, wall_ms};
 use millpool_demo::cluster::{self, Cluster};
 use millpool_demo::everyday::own::{self, Planners};
 use millpool_demo::everyday::{overtime, supplies};
@@ -44,8 +46,7 @@ pub(crate) struct Stage {
     pub(crate) pace: Pace,
     pub(crate) week: Week,
     pub(crate) cluster: Cluster,
-    /// The web app of a follower, because the leader is killed while the visitor looks around.
-    pub(crate) web_url: String,
+    pub(crate) gateway: Gateway,
     pub(crate) agents: Agents,
     pub(crate) operator: Client,
     pub(crate) market: Arc<Market>,
@@ -53,11 +54,9 @@ pub(crate) struct Stage {
     pub(crate) staff: JoinHandle<Vec<Fault>>,
     pub(crate) estimators: JoinHandle<Option<Fault>>,
     pub(crate) planners: JoinHandle<Planners>,
-    /// The member for which the visitor plans.
-    pub(crate) visitor_member: String,
     /// The bookings of the imported order list.
     pub(crate) imported: Ledger,
-    /// Operations that optimisation of the backlog moved; None if the backlog is too small to need any.
+    /// Operations that optimisation of the backlog moved; None if that was not checked.
     pub(crate) moved: Option<u64>,
 }
 
@@ -78,37 +77,34 @@ pub(crate) async fn set_up(
         endpoints: cluster.endpoints(),
         folder: data_dir.join("tables"),
     };
-    // The wall clock may be just before the end of a shift, so its alliance starts an hour later.
-    let start_s = cluster.clock().now_s().div_euclid(60) * 60
-        + if pace.scale == 1 { 3600 } else { shaft::HEAD_START_S };
-    let alliance = own::without_blocks(Alliance::new(Blueprint::demo(args.seed, start_s)));
+    let start_s = start_s(cluster.clock());
+    let opens_s = office_time(start_s);
+    let alliance = own::without_blocks(Alliance::of_shops(Blueprint::demo(args.seed, start_s)));
     found(&operator, &importer, &alliance, screen).await?;
-    let (milling, story) =
-        shaft::run(&mut cluster, &alliance, visitor::BUYER, pace).await.context("making the shaft")?;
-    screen.say(&story);
-    pace.skip_to(&mut cluster, start_s).await?;
 
-    let remote = hourly::prepare(&operator, &alliance, &milling.plant_id, &data_dir)
-        .await
-        .context("letting machines by the hour")?;
-    visitor::prepare(&cluster, &milling, cluster.clock().now_s()).await.context("preparing the sign-ins")?;
+    let market = Market::open(&cluster, wall_ms() as u64)?;
+    let week = Week::new(&alliance, args.orders);
+    play_past_week(&mut cluster, &alliance, &market, &week, pace, screen).await?;
+
+    let remote =
+        hourly::prepare(&operator, &alliance, &data_dir).await.context("letting machines by the hour")?;
     let sign_in = async |member: &str| cluster.client(&format!("member:{member}"), 0);
-    let planners = Planners::set_up(&operator, sign_in, &alliance, &milling.member_id).await?;
+    let planners = Planners::set_up(&operator, sign_in, &alliance, visitor::PLANT).await?;
     screen.say("most members have entered their own orders; the others block that time");
     let machines =
-        overtime::offer(&operator, &alliance, &milling.plant_id).await.context("offering overtime")?;
+        overtime::offer(&operator, &alliance, visitor::PLANT).await.context("offering overtime")?;
     screen.say(&format!("{machines} machines offer two hours of overtime a day, at 50 % more"));
     let plants =
-        supplies::offer(&operator, &alliance, &milling.plant_id).await.context("entering price lists")?;
+        supplies::offer(&operator, &alliance, visitor::PLANT).await.context("entering price lists")?;
     screen.say(&format!("{plants} plants have prices for material, outside steps and delivery"));
-    let plant = cluster.client(&format!("member:{}", milling.member_id), 0)?;
+    let plant = cluster.client(&format!("member:{}", hourly::PLANT), 0)?;
     let start_agents = |cluster: &Cluster, alliance: &Alliance| {
         let (clock, fate) = (cluster.clock(), Fate::ordinary(args.seed));
         Agents::start_with(&bin_dir, &data_dir, alliance, clock, &cluster.endpoints(), fate, Some(&remote))
     };
 
     // The tour comes before the orders, which would run late meanwhile. The wall clock cannot skip ahead to its slot.
-    let (has_tour, opens_s) = (args.seconds.is_some() && pace.scale > 1, office_time(start_s));
+    let has_tour = args.seconds.is_some() && pace.scale > 1;
     if has_tour {
         let (booking_id, slot_s) = hourly::book(&cluster, opens_s).await?;
         pace::change(&mut cluster, NO_SEARCH, |now_s| Pace::TOUR.fast(now_s.max(slot_s))).await?;
@@ -120,16 +116,21 @@ pub(crate) async fn set_up(
         agent.stop_within(PATIENCE).await?;
     }
 
-    let clock = pace::change(&mut cluster, SEARCH_MS, |now_s| pace.slow(now_s.max(opens_s))).await?;
+    // An unattended run checks the optimiser first. A visitor need not wait for that, and watches it work.
+    let checks_optimiser = args.seconds.is_some();
+    if checks_optimiser {
+        pace::change(&mut cluster, SEARCH_MS, |now_s| pace.slow(now_s)).await?;
+    }
+    let clock = cluster.clock();
     // Before the backlog, which would take the previewed time.
     let (imported, bookings) = importer.orders(clock.now_s()).await?;
     screen.say(&report::imported(&bookings));
     let observer = Observer::start(cluster.client("operator:demo", 1)?);
-    let (market, week) = (Market::open(&cluster, wall_ms() as u64)?, Week::new(args.orders));
-    market.trade(week.backlog(&alliance), clock, stopped).join_all().await;
-    screen.say(&format!("the week starts with a backlog of {} booked orders", market.tally().promised));
+    let earlier = market.tally().promised;
+    market.trade(week.backlog(), clock, stopped).join_all().await;
+    screen.say(&format!("the week starts with {} booked orders", market.tally().promised - earlier));
     let mut moved = None;
-    if week.backlog_size() >= WORTH_OPTIMISING {
+    if checks_optimiser && week.backlog_size() >= WORTH_OPTIMISING {
         screen.say("waiting for the optimiser to improve their plan");
         let count = optimisation::wait(&mut cluster, pace).await?;
         screen.say(&format!("the optimiser has moved {count} operations"));
@@ -148,15 +149,16 @@ pub(crate) async fn set_up(
         clock.scale
     ));
 
-    let follower = (cluster.wait_for_leader(PATIENCE).await? + 1) % cluster::NODES;
-    let web_url = cluster.web_url(follower);
-    screen.say(&visitor::sign_ins(&web_url));
-    if !has_tour {
-        screen.say(&hourly::invitation(&web_url, &args.data));
+    let gateway = Gateway::start(&cluster).await?;
+    if args.seconds.is_none() {
+        screen.say(&report::invitation(&cluster.endpoints(), &bin_dir));
     }
+    if !has_tour {
+        screen.say(&hourly::invitation(&gateway.url, &args.data));
+    }
+    screen.say(&visitor::sign_ins(&gateway.url));
     tokio::spawn(hourly::machinist(plant, stopped.clone()));
-    let staff = staff::start(&cluster, &alliance, &milling.member_id, clock, stopped.clone())?;
-    let visitor_member = milling.member_id;
+    let staff = staff::start(&cluster, &alliance, clock, stopped.clone())?;
     Ok(Stage {
         args,
         bin_dir,
@@ -164,7 +166,7 @@ pub(crate) async fn set_up(
         pace,
         week,
         cluster,
-        web_url,
+        gateway,
         agents,
         operator,
         market,
@@ -172,10 +174,44 @@ pub(crate) async fn set_up(
         staff,
         estimators,
         planners: tokio::spawn(planners.top_up(clock, stopped.clone())),
-        visitor_member,
         imported,
         moved,
     })
+}
+
+/// When the demo's week starts: at 06:00 on the Monday after the set-up's.
+fn start_s(clock: AllianceClock) -> i64 {
+    // The wall clock cannot skip, and may be just before the end of a shift.
+    if clock.scale == 1 {
+        return clock.now_s().div_euclid(60) * 60 + 3600;
+    }
+    let midnight_s = clock.now_s() - (clock.now_s() + ZONE_OFFSET_S).rem_euclid(DAY_S);
+    midnight_s + 6 * 3600 + shaft::HEAD_START_S
+}
+
+/// Books the visitor's three orders, makes the shaft and the past week's orders, and skips to the demo's week.
+async fn play_past_week(
+    cluster: &mut Cluster,
+    alliance: &Alliance,
+    market: &Market,
+    week: &Week,
+    pace: Pace,
+    screen: &Screen,
+) -> anyhow::Result<()> {
+    let start_s = alliance.blueprint.start_s;
+    let shaft = shaft::book(cluster, visitor::BUYER, alliance).await.context("booking the shaft")?;
+    visitor::prepare(cluster, start_s).await.context("preparing the sign-ins")?;
+    screen.say(&shaft::run(cluster, shaft, pace).await.context("making the shaft")?);
+    if pace.scale == 1 {
+        return Ok(());
+    }
+
+    let orders = week.past(cluster.clock().now_s());
+    let past = PastWeek::book(cluster, alliance, market, orders).await.context("booking the past week")?;
+    pace.skip_to(cluster, office_time(start_s)).await?;
+    let closed = past.close(market, start_s).await.context("reporting the past week")?;
+    screen.say(&format!("the plants delivered {closed} orders in the past week"));
+    Ok(())
 }
 
 async fn start_cluster(

@@ -1,6 +1,6 @@
 //! The demo's sign-ins for the web app, and the tasks that wait for a visitor.
 
-use crate::{drawings, names};
+use crate::{drawings, hourly, names};
 use anyhow::ensure;
 use millpool_cli::client::Client;
 use millpool_demo::alliance::{Alliance, DAY_S};
@@ -11,34 +11,34 @@ use millpool_proto::v1::{self, MaterialSupply, Role, TodoKind};
 /// The buyer company of whoever visits the demo.
 pub(crate) const BUYER: &str = "visitor";
 pub(crate) const BUYER_NAME: &str = "岚鸢机器人";
+/// The visitor's machine shop. Its member has the same id.
+pub(crate) const PLANT: &str = "maple";
 /// The booking that waits for the plant's review. `web/src/demo/stops.ts` links to it.
 pub(crate) const TO_REVIEW: &str = "b000002";
 /// The booking that waits for the buyer's material. The banner links to it too.
 const TO_SEND: &str = "b000003";
 /// The prepared tasks are due after this time, which is five and a half hours on the default clock.
 const WAIT_S: i64 = 14 * DAY_S;
-/// The same in working time: ten days of ten hours.
-const WAIT_WORKING_S: u32 = 100 * 3600;
+/// The same in working time, with the past week: fifteen days of ten hours.
+const WAIT_WORKING_S: u32 = 150 * 3600;
+const REVIEW_ABOVE_FEN: i64 = 200_000;
 const PASSWORD: &str = "millpool-demo";
-const LOGINS: [(&str, &str, Role); 4] = [
-    ("buyer", "采购部", Role::Buyer),
-    ("plant", "生产计划科", Role::Member),
-    ("operator", "联盟运营部", Role::Operator),
-    ("auditor", "审计部", Role::Auditor),
+/// Each person's login, name, role and company.
+const LOGINS: [(&str, &str, Role, &str); 5] = [
+    ("buyer", "采购部", Role::Buyer, BUYER),
+    ("plant", "生产计划科", Role::Member, PLANT),
+    ("operator", "联盟运营部", Role::Operator, ""),
+    ("auditor", "审计部", Role::Auditor, ""),
+    ("machinist", "机加车间", Role::Member, hourly::PLANT),
 ];
 
 /// Books an order that waits for the plant's review and one that waits for the buyer's material, and adds a person for each
-/// role. The planner works at the plant of `milling`.
-pub(crate) async fn prepare(cluster: &Cluster, milling: &v1::PlantJob, now_s: i64) -> anyhow::Result<()> {
+/// role. The visitor arrives at `start_s`.
+pub(crate) async fn prepare(cluster: &Cluster, start_s: i64) -> anyhow::Result<()> {
     let (operator, buyer) =
         (cluster.client("operator:demo", 0)?, cluster.client(&format!("buyer:{BUYER}"), 0)?);
-    let plant = cluster.client(&format!("member:{}", milling.member_id), 0)?;
-    let mut company = plant.get_company(Default::default()).await?.company;
-    for site in company.iter_mut().flat_map(|company| &mut company.sites) {
-        (site.review, site.review_above_fen) = (v1::ReviewRule::NewParts.into(), 0);
-    }
-    plant.put_company(v1::PutCompanyRequest { company, ..Default::default() }).await?;
-    set_day_shift(&plant, &milling.plant_id).await?;
+    let plant = cluster.client(&format!("member:{PLANT}"), 0)?;
+    set_day_shift(&plant, PLANT).await?;
 
     let details = v1::OrderDetails {
         drawings: vec![drawings::upload(&buyer, "法兰.pdf", &drawings::flange()).await?],
@@ -60,7 +60,7 @@ pub(crate) async fn prepare(cluster: &Cluster, milling: &v1::PlantJob, now_s: i6
             size: Some(v1::Size { x_mm: 125, y_mm: 125, z_mm: 20 }),
             mass_g: 850,
             route: classes.map(operation).into(),
-            due_s: now_s + WAIT_S + 7 * DAY_S,
+            due_s: start_s + WAIT_S + 7 * DAY_S,
             details: Some(details.clone()),
             options: Some(v1::OrderOptions {
                 handover: v1::Handover::Deliver.into(),
@@ -76,37 +76,36 @@ pub(crate) async fn prepare(cluster: &Cluster, milling: &v1::PlantJob, now_s: i6
     let usual_s = set_review_time(&operator, WAIT_WORKING_S).await?;
     let at_plant = v1::OrderOptions {
         material_supply: MaterialSupply::AtPlant.into(),
-        material_plant_id: milling.plant_id.clone(),
+        material_plant_id: PLANT.into(),
         ..Default::default()
     };
-    book(order("CG-10232", 24, ["mill", "cmm"], at_plant)).await?;
+    set_review_rule(&plant, v1::ReviewRule::NewParts, 0).await?;
+    book(v1::Order { release_s: start_s + WAIT_S, ..order("CG-10232", 24, ["lathe", "mill"], at_plant) })
+        .await?;
+    set_review_rule(&plant, v1::ReviewRule::AboveAmount, REVIEW_ABOVE_FEN).await?;
     set_review_time(&operator, usual_s).await?;
 
     // Material can leave only for an accepted job, so this order avoids the plant that reviews it.
     let to_be_sent = v1::OrderOptions {
         material_supply: MaterialSupply::BuyerSends.into(),
-        excluded_members: vec![milling.member_id.clone()],
+        excluded_members: vec![PLANT.into()],
         ..Default::default()
     };
-    book(v1::Order { release_s: now_s + WAIT_S, ..order("CG-10233", 60, ["lathe", "mill"], to_be_sent) })
+    book(v1::Order { release_s: start_s + WAIT_S, ..order("CG-10233", 60, ["lathe", "mill"], to_be_sent) })
         .await?;
 
-    let due_s = waiting_tasks(cluster, &milling.member_id).await?;
+    let due_s = waiting_tasks(cluster).await?;
     ensure!(
-        due_s.len() == 2 && due_s.iter().all(|due_s| *due_s >= now_s + WAIT_S - 3 * DAY_S),
-        "two tasks must wait for the visitor from {now_s}, but those that do are due at {due_s:?}"
+        due_s.len() == 2 && due_s.iter().all(|due_s| *due_s >= start_s + WAIT_S - 3 * DAY_S),
+        "two tasks must wait for the visitor from {start_s}, but those that do are due at {due_s:?}"
     );
-    for (login, name, role) in LOGINS {
-        let company_id = match role {
-            Role::Buyer => BUYER.to_owned(),
-            Role::Member => milling.member_id.clone(),
-            _ => Default::default(),
-        };
+
+    for (login, name, role, company_id) in LOGINS {
         let person = v1::Person {
             login: login.into(),
             name: name.into(),
             role: role.into(),
-            company_id,
+            company_id: company_id.into(),
             ..Default::default()
         };
         operator
@@ -117,6 +116,17 @@ pub(crate) async fn prepare(cluster: &Cluster, milling: &v1::PlantJob, now_s: i6
             })
             .await?;
     }
+    Ok(())
+}
+
+async fn set_review_rule(plant: &Client, rule: v1::ReviewRule, above_fen: i64) -> anyhow::Result<()> {
+    let mut company = plant.get_company(Default::default()).await?.company;
+    for site in company.iter_mut().flat_map(|company| &mut company.sites) {
+        site.set_review(rule);
+        site.review_above_fen = above_fen;
+    }
+
+    plant.put_company(v1::PutCompanyRequest { company, ..Default::default() }).await?;
     Ok(())
 }
 
@@ -150,10 +160,10 @@ async fn set_review_time(operator: &Client, review_s: u32) -> anyhow::Result<u32
 }
 
 /// The due times of the prepared tasks that the visitor can still do.
-pub(crate) async fn waiting_tasks(cluster: &Cluster, member_id: &str) -> anyhow::Result<Vec<i64>> {
+pub(crate) async fn waiting_tasks(cluster: &Cluster) -> anyhow::Result<Vec<i64>> {
     let mut due_s = Vec::new();
     for (token, booking_id, kind) in [
-        (format!("member:{member_id}"), TO_REVIEW, TodoKind::ReviewJob),
+        (format!("member:{PLANT}"), TO_REVIEW, TodoKind::ReviewJob),
         (format!("buyer:{BUYER}"), TO_SEND, TodoKind::Send),
     ] {
         let request = v1::GetFulfilmentRequest { booking_id: booking_id.into(), ..Default::default() };

@@ -20,10 +20,11 @@ struct Demo {
 }
 
 impl Demo {
-    fn start() -> Self {
+    /// `scale` is the speed factor of its clock.
+    fn start(scale: &str) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let mut command = Command::new(DEMO);
-        command.args(["--orders", "5", "--scale", "1"]).current_dir(&folder).stdout(Stdio::piped());
+        command.args(["--orders", "5", "--scale", scale]).current_dir(&folder).stdout(Stdio::piped());
         let mut demo = Self { process: command.spawn().unwrap(), folder, endpoints: String::new() };
 
         let mut printed = BufReader::new(demo.process.stdout.take().unwrap());
@@ -102,7 +103,7 @@ fn between<'a>(text: &'a str, start: &str, end: &str) -> &'a str {
 
 #[test]
 fn the_examples_work_in_the_demo() {
-    let demo = Demo::start();
+    let demo = Demo::start("1");
     for name in ["bracket.toml", "shaft.toml", "orders.toml"] {
         demo.write(name, between(MANUAL, &format!("# {name}\n"), "```"));
     }
@@ -111,6 +112,19 @@ fn the_examples_work_in_the_demo() {
     as_buyer(&demo);
     as_plant(&demo);
     as_operator(&demo);
+}
+
+#[test]
+fn relative_dates_follow_the_demos_clock() {
+    let demo = Demo::start("60");
+    demo.login("buyer:visitor");
+
+    // The demo's clock is over a week ahead, so this computer's "+5d" would be in its past.
+    let order =
+        "--quantity 20 --material aluminium --size 200x120x60 --mass 3kg --op 'mill setup=20m run=6m'";
+    let booking = demo.exits(0, &format!("millpool book {order} --due +5d"));
+    assert!(between(&booking, "  due ", "\n").ends_with("(in 5 d)"));
+    assert!(between(&booking, "  booked ", "\n").ends_with("(now)"));
 }
 
 fn as_buyer(demo: &Demo) {

@@ -16,22 +16,20 @@ import { FIRST_SCREEN, PASSWORD, ROLES, SCENES, type Stop, STORIES } from './sto
 const PLAYERS: Record<string, ComponentType<{ onClose(): void }>> = {
   'buyer sample': lazy(() => import('./SampleModel')),
   'operator breakdown': lazy(() => import('./Breakdown')),
+  'operator failover': lazy(() => import('./Failover')),
   'operator rush': lazy(() => import('./RushOrder')),
   'plant catch-up': lazy(() => import('./CatchUp')),
 };
 
 function speed(scale: number, t: Translate): string {
-  if (scale <= 1) return t('The clock runs in real time.', '时钟按实际速度运行。');
+  if (scale <= 1) return t('Simulated companies, in real time.', '企业均为模拟，时钟按实际速度运行。');
 
   const rounded = (value: number): number => Number(value.toPrecision(2));
   const minutes = rounded(60 / scale);
   const seconds = rounded(3600 / scale);
   const hour = scale <= 60 ? t(`${minutes} min`, `${minutes} 分钟`) : t(`${seconds} s`, `${seconds} 秒`);
 
-  return t(
-    `The clock runs ${scale} times as fast: an hour passes in ${hour}.`,
-    `时钟以 ${scale} 倍速运行，${hour}即为 1 小时。`,
-  );
+  return t(`Simulated companies. An hour passes in ${hour}.`, `企业均为模拟，${hour}相当于 1 小时。`);
 }
 
 /** Loads the page afresh, so that nothing of the previous person stays. */
@@ -45,7 +43,7 @@ function startsFolded(login: string | undefined): boolean {
   return load<boolean>('sessionStorage', 'demo-folded') ?? (login === 'plant' && innerWidth < 768);
 }
 
-/** Guides a visitor through millpool-demo. It uses only the ordinary API, with the demo's published credentials. */
+/** Guides a visitor through millpool-demo. It signs in with the demo's published credentials. */
 export default function DemoBanner(): ReactNode {
   const t = useT();
   const navigate = useNavigate();

@@ -26,22 +26,22 @@ import { onTime, useOrdersAfter, useOrdersBefore } from './orders';
 /** The visitor's company orders while the operator watches. Only a development node accepts this token. */
 const AS_BUYER = { headers: { authorization: 'Bearer buyer:visitor' } };
 
-function impellers(days: number, machinesMax: number): Order {
+function housings(days: number, machinesMax: number): Order {
   return create(OrderSchema, {
     reference: `JJ-${nowS() % 100_000}`,
     quantity: 120,
     material: '6061',
     size: { xMm: 120, yMm: 120, zMm: 50 },
     massG: 1950n,
-    route: [{ className: 'five-axis', setupS: 1800, runSPerPiece: 900, pause: PauseRule.BETWEEN_PIECES }],
+    route: [{ className: 'mill', setupS: 1800, runSPerPiece: 900, pause: PauseRule.BETWEEN_PIECES }],
     dueS: BigInt(nowS() + days * DAY_S),
     machinesMax,
-    details: { part: '叶轮 YL-120' },
+    details: { part: '电机壳体 KT-120' },
   });
 }
 
 async function quoteOrdinary(): Promise<Option | null> {
-  const { options } = await bookingService.quote({ order: impellers(14, 1) }, AS_BUYER);
+  const { options } = await bookingService.quote({ order: housings(14, 1) }, AS_BUYER);
   return options.find(({ bestFor }) => bestFor.includes(Objective.FASTEST)) ?? null;
 }
 
@@ -52,7 +52,7 @@ function machineCount(assignments: Assignment[]): string {
 function Scene({ others, ordinary }: { others: Booking[]; ordinary: Option }): ReactNode {
   const t = useT();
   const format = useFormat();
-  const [order] = useState(() => impellers(1, 8));
+  const [order] = useState(() => housings(3, 8));
   const [rushed, setRushed] = useState<Booking>();
 
   const after = useOrdersAfter(others, rushed !== undefined);
@@ -65,8 +65,8 @@ function Scene({ others, ordinary }: { others: Booking[]; ordinary: Option }): R
     <div className="stack">
       <div>
         {t(
-          'A buyer wants 120 impellers by tomorrow. That is 30 hours of five-axis work, in a pool that already has its orders.',
-          '需求方明天就要 120 件叶轮，共需五轴加工 30 小时，而联盟已经排有其他订单。',
+          'A buyer wants 120 housings within three days. That is 30 hours of milling, in a pool that already has its orders.',
+          '需求方 3 天内就要 120 件壳体，共需铣削 30 小时，而联盟已经排有其他订单。',
         )}
       </div>
       <Comparison
@@ -113,9 +113,9 @@ export default function RushOrder({ onClose }: { onClose(): void }): ReactNode {
       <Loaded query={quote}>
         {(ordinary) =>
           ordinary ? (
-            <Loaded query={before}>{({ bookings }) => <Scene others={bookings} ordinary={ordinary} />}</Loaded>
+            <Loaded query={before}>{(bookings) => <Scene others={bookings} ordinary={ordinary} />}</Loaded>
           ) : (
-            t('No five-axis machine is lent.', '目前没有共享的五轴设备。')
+            t('No mill is lent.', '目前没有共享的铣床。')
           )
         }
       </Loaded>

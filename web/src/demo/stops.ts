@@ -21,10 +21,11 @@ export const ROLES: Stop[] = [
 ];
 
 export const SCENES: Stop[] = [
-  { login: 'buyer', to: '/orders?demo=sample', label: (t) => t('Drop a sample model', '用示例模型询价') },
+  { login: 'buyer', to: '/purchases?demo=sample', label: (t) => t('Drop a sample model', '用示例模型询价') },
   { login: 'operator', to: '/plan?demo=breakdown', label: (t) => t('Break a machine', '模拟设备故障') },
   { login: 'operator', to: '/plan?demo=rush', label: (t) => t('Add a rush order', '插入急单') },
   { login: 'plant', to: '/planning?demo=catch-up', label: (t) => t('Catch up a late plant', '为延期工厂赶工') },
+  { login: 'operator', to: '/plan?demo=failover', label: (t) => t('Kill the leader', '终止主节点') },
 ];
 
 export const STORIES: Stop[] = [

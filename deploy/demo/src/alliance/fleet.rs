@@ -124,6 +124,26 @@ pub(super) fn machines(random: &mut StdRng, plants: &[Plant], count: usize) -> V
     machines
 }
 
+/// The machines of one shop, with their numbers counted by class.
+pub(super) fn of_shop(random: &mut StdRng, plant: &Plant, classes: &[MachineClass]) -> Vec<Machine> {
+    let certificates = certificates(random);
+    let changeovers = changeovers(random);
+
+    let mut machines = Vec::new();
+    for kind in &KINDS {
+        for number in 1..=classes.iter().filter(|class| **class == kind.class).count() {
+            machines.push(Machine {
+                id: format!("{}-{}-{number}", plant.id, kind.word),
+                name: format!("{} {number} 号", kind.name),
+                plant_id: plant.id.clone(),
+                certificates: certificates.clone(),
+                ..machine(random, kind, &changeovers)
+            });
+        }
+    }
+    machines
+}
+
 /// The kinds of `count` machines, in the shares of the fleet; what rounding leaves over is five-axis.
 fn fleet_of(count: usize) -> Vec<&'static Kind> {
     let mut kinds: Vec<&Kind> = KINDS

@@ -6,22 +6,31 @@ use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 
 /// A machine's week: its daily shifts in minutes after midnight, and whether it works on Sundays.
 #[derive(Clone, Copy)]
-struct Week {
+pub(super) struct Week {
     shifts: &'static [(u32, u32)],
     sundays: bool,
 }
 
 /// Day shifts with a lunch break, two shifts, and round the clock, with their weights.
-const WEEKS: [(u32, Week); 4] = [
-    (30, Week { shifts: &[(480, 720), (780, 1260)], sundays: false }),
-    (35, Week { shifts: &[(480, 1320)], sundays: false }),
-    (10, Week { shifts: &[(420, 1260)], sundays: true }),
-    (25, Week { shifts: &[(0, 1440)], sundays: true }),
-];
+const WEEKS: [(u32, Week); 4] = [(30, WITH_LUNCH), (35, TWO_SHIFTS), (10, EVERY_DAY), (25, ROUND_THE_CLOCK)];
+pub(super) const WITH_LUNCH: Week = Week { shifts: &[(480, 720), (780, 1260)], sundays: false };
+pub(super) const TWO_SHIFTS: Week = Week { shifts: &[(480, 1320)], sundays: false };
+const EVERY_DAY: Week = Week { shifts: &[(420, 1260)], sundays: true };
+pub(super) const ROUND_THE_CLOCK: Week = Week { shifts: &[(0, 1440)], sundays: true };
 
 /// The offer of a machine, and its hours.
 pub(super) fn offer(random: &mut StdRng, blueprint: &Blueprint, machine_id: &str) -> (Offer, Hours) {
     let week = pick(random, &WEEKS);
+    offer_of_week(random, blueprint, machine_id, week)
+}
+
+/// The same with given shifts.
+pub(super) fn offer_of_week(
+    random: &mut StdRng,
+    blueprint: &Blueprint,
+    machine_id: &str,
+    week: Week,
+) -> (Offer, Hours) {
     let manned = manned(blueprint, week);
 
     // The number of these draws depends on the start time, which must not change the next machine's shifts.

@@ -8,11 +8,15 @@ mod buyers;
 mod fleet;
 mod lent;
 mod orders;
+mod shop_orders;
+mod shops;
 
 #[doc(hidden)]
 pub use buyers::BUYER_NAMES;
 pub use buyers::BUYERS;
 pub use orders::{Intent, Wish, wishes};
+#[doc(hidden)]
+pub use shop_orders::{ShopWish, shop_wishes};
 
 use millpool_proto::v1::{Machine, Member, Offer, Plant, Window};
 use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};

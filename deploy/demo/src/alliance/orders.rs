@@ -39,13 +39,13 @@ pub struct Wish {
     /// How it is booked.
     pub intent: Intent,
     /// The order, but for its times.
-    order: Order,
+    pub(super) order: Order,
     /// Earliest start, seconds from the alliance's first second.
-    release_s: i64,
+    pub(super) release_s: i64,
     /// From the earliest start to the time wanted, seconds.
-    slack_s: i64,
+    pub(super) slack_s: i64,
     /// From the time wanted to the deadline, seconds; none without.
-    deadline_s: Option<i64>,
+    pub(super) deadline_s: Option<i64>,
 }
 
 impl Wish {
@@ -135,7 +135,7 @@ fn minutes(random: &mut StdRng, urgent: bool) -> u32 {
     if urgent { (minutes / 3).max(15) } else { minutes }
 }
 
-fn tolerance_um(random: &mut StdRng, class: MachineClass) -> u32 {
+pub(super) fn tolerance_um(random: &mut StdRng, class: MachineClass) -> u32 {
     match class {
         Lathe => pick(random, &[(50, 0), (30, 25), (20, 16)]),
         Mill => pick(random, &[(50, 0), (30, 30), (20, 20)]),
@@ -168,7 +168,7 @@ fn intent(random: &mut StdRng) -> Intent {
 
 /// Adds what only some orders have: a budget, plants that shall not make it, and now and then something
 /// that nobody can do.
-fn finish(random: &mut StdRng, alliance: &Alliance, mut wish: Wish, work_s: i64) -> Wish {
+pub(super) fn finish(random: &mut StdRng, alliance: &Alliance, mut wish: Wish, work_s: i64) -> Wish {
     if happens(random, 100) {
         let count = random.random_range(1..=3);
         let any = |_| alliance.plants[random.random_range(0..alliance.plants.len())].id.clone();

@@ -19,6 +19,8 @@ pub struct Measures {
     pub changeover_s: i64,
     /// Machining, setups, changeovers, supplies and transport, fen.
     pub cost_fen: i64,
+    /// The sum of the orders' times from now, or from a later release, to their end, seconds.
+    pub flow_s: i64,
 }
 
 /// Two plans for the same orders.
@@ -88,6 +90,7 @@ impl Problem {
         let mut measures = Measures::default();
         let mut after_promise = BTreeSet::new();
         let mut after_due_s = BTreeMap::new();
+        let mut flow_s = BTreeMap::new();
 
         for route in plan.assignments.chunk_by(|a, b| a.job == b.job) {
             let lot = self.compared_lot(state, route[0].job);
@@ -102,6 +105,8 @@ impl Problem {
             }
 
             let end = self.pool.second(route[route.len() - 1].end) + lot.order.final_wait_s();
+            let longest_s = flow_s.entry(lot.id.whole()).or_insert(0);
+            *longest_s = (end - lot.order.release.max(state.now())).max(*longest_s);
             if end > lot.promise.by {
                 after_promise.insert(lot.id.whole());
             }
@@ -115,6 +120,7 @@ impl Problem {
             orders_after_promise: after_promise.len() as u32,
             orders_after_due: after_due_s.len() as u32,
             after_due_s: after_due_s.values().sum(),
+            flow_s: flow_s.values().sum(),
             ..measures
         })
     }
@@ -170,11 +176,18 @@ mod tests {
 
     #[test]
     fn an_urgent_order_waits_its_turn_and_lateness_is_not_money() {
-        let planned = Measures { cost_fen: 3 * 36_000, ..Measures::default() };
-        let first_come =
-            Measures { orders_after_promise: 1, orders_after_due: 1, after_due_s: 2 * HOUR, ..planned };
+        let alliance = with_urgent_order();
+        let flow_s = 2 * (TUESDAY - alliance.state.now()) + 4 * HOUR;
+        let planned = Measures { cost_fen: 3 * 36_000, flow_s, ..Measures::default() };
+        let first_come = Measures {
+            orders_after_promise: 1,
+            orders_after_due: 1,
+            after_due_s: 2 * HOUR,
+            flow_s: flow_s + HOUR,
+            ..planned
+        };
 
-        let found = compare(&with_urgent_order());
+        let found = compare(&alliance);
         assert_eq!(found, Comparison { orders: 2, orders_unplaced: 0, planned, first_come });
     }
 
@@ -193,9 +206,11 @@ mod tests {
         alliance.book_mill("a", 60, "mill", TUESDAY + DAY);
         alliance.book_mill("a", 120, "mill", TUESDAY);
 
-        let planned = Measures { cost_fen: 36_000, ..Measures::default() };
+        let flow_s = TUESDAY + HOUR - alliance.state.now();
+        let first_come = Measures { cost_fen: 36_000, flow_s, ..Measures::default() };
+        let planned = Measures { flow_s: flow_s + DAY, ..first_come };
         let found = compare(&alliance);
-        assert_eq!(found, Comparison { orders: 2, orders_unplaced: 1, planned, first_come: planned });
+        assert_eq!(found, Comparison { orders: 2, orders_unplaced: 1, planned, first_come });
     }
 
     #[test]

@@ -92,9 +92,10 @@ fn missing_predecessor(
     None
 }
 
-/// A job's operations after its last kept one. It has no budget, so that a price never makes the baseline late.
+/// A job's operations after its last kept one, bound by the buyer's due date. Its promised time and
+/// price come from the real plan, so they do not bind the baseline.
 fn rest_of(instance: &Instance, job: &Job, last_kept: Option<Assignment>) -> Job {
-    let mut rest = Job { budget: None, ..job.clone() };
+    let mut rest = Job { budget: None, deadline: Some(job.due.max(0)), ..job.clone() };
     if let Some(at) = last_kept {
         rest.release = at.end + job.ops[at.op].wait;
         rest.origin = Some(instance.shop.machines[at.machine].plant);

@@ -1,7 +1,9 @@
-//! `InsightService`: plan cost over time and refused demand.
+//! `InsightService`: plan cost over time, refused demand, and what lending means for the plants.
 //!
 //! Refusals never pass through the log, so the leader counts them in memory and reports them every few seconds, together with
 //! the hours that members won and lost. Before format 17, plan history is in memory too.
+
+mod lending;
 
 use super::plan::last_optimisation;
 use super::{Core, operator};
@@ -184,7 +186,11 @@ pub(super) async fn get(
     _request: v1::GetInsightsRequest,
 ) -> Result<v1::GetInsightsResponse, Status> {
     let reported = core.report_demand().await;
-    let (state, kept) = (core.applied(), core.insights.lock());
+    let state = core.applied();
+    let earnings = lending::earnings(&state, core.clock.now_s());
+    let own_orders = lending::own_punctuality(&state);
+
+    let kept = core.insights.lock();
     let (pending, mut sums) = (unreported(&kept.refused, &reported), BTreeMap::new());
     for row in state.refused_demand().chain(&pending) {
         let sum =
@@ -205,6 +211,8 @@ pub(super) async fn get(
         since_s: state.review_cursor().map_or(core.insights.since_s, |cursor| cursor.since),
         optimisations: if stored.is_empty() { kept.optimisations.clone() } else { stored },
         refused,
+        earnings,
+        own_orders,
     })
 }
 

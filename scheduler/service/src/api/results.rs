@@ -52,6 +52,7 @@ fn too_large() -> Status {
 }
 
 fn message(measures: Measures) -> v1::PlanMeasures {
-    let Measures { orders_after_promise, orders_after_due, after_due_s, changeover_s, cost_fen } = measures;
-    v1::PlanMeasures { orders_after_promise, orders_after_due, after_due_s, changeover_s, cost_fen }
+    let Measures { orders_after_promise, orders_after_due, after_due_s, changeover_s, cost_fen, flow_s } =
+        measures;
+    v1::PlanMeasures { orders_after_promise, orders_after_due, after_due_s, changeover_s, cost_fen, flow_s }
 }

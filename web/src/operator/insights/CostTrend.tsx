@@ -27,15 +27,12 @@ export function CostTrend({ points, since }: { points: Optimisation[]; since: st
       series,
     });
     return {
-      cost: chart(
-        (yuan) => `¥${format.number(yuan)}`,
-        [
-          line(t('Cost', '成本'), (point) => Number(point.costFen) / 100),
-          line(t('Lower bound', '成本下界'), (point) => Number(point.boundFen) / 100, {
-            lineStyle: { type: 'dashed' },
-          }),
-        ],
-      ),
+      cost: chart(format.number, [
+        line(t('Score', '排产评分'), (point) => Number(point.costFen) / 100),
+        line(t('Lower bound', '下界'), (point) => Number(point.boundFen) / 100, {
+          lineStyle: { type: 'dashed' },
+        }),
+      ]),
       gap: chart(format.percent, [
         line(t('Gap', '差距'), gapOf, { color: SERIES_COLORS[2], areaStyle: { opacity: 0.15 } }),
       ]),
@@ -43,7 +40,7 @@ export function CostTrend({ points, since }: { points: Optimisation[]; since: st
   }, [points, t, format]);
 
   const last = points.at(-1);
-  const [costTitle, gapTitle] = [t('Cost and lower bound', '成本与下界'), t('Optimality gap', '最优性差距')];
+  const [costTitle, gapTitle] = [t('Score and lower bound', '排产评分与下界'), t('Optimality gap', '最优性差距')];
   if (!last) {
     return (
       <Section title={costTitle}>
@@ -56,16 +53,18 @@ export function CostTrend({ points, since }: { points: Optimisation[]; since: st
       </Section>
     );
   }
+
+  const score = (fen: bigint): string => format.number(Number(fen) / 100);
   const first = format.dateTime(points[0]!.atS);
   return (
     <div className="stack">
       <Figures
         figures={[
-          { label: t('Latest cost', '最新成本'), value: format.money(last.costFen), note: format.dateTime(last.atS) },
+          { label: t('Latest score', '最新评分'), value: score(last.costFen), note: format.dateTime(last.atS) },
           {
-            label: t('Lower bound', '成本下界'),
-            value: format.money(last.boundFen),
-            note: t('No plan can cost less', '任何排产方案都不会更低'),
+            label: t('Lower bound', '下界'),
+            value: score(last.boundFen),
+            note: t('No plan can score lower', '任何排产方案都不会更低'),
           },
           { label: t('Gap', '差距'), value: format.percent(gapOf(last)) },
         ]}
@@ -73,8 +72,8 @@ export function CostTrend({ points, since }: { points: Optimisation[]; since: st
       <Section
         title={costTitle}
         hint={t(
-          `Work that had not started, after each optimisation since ${first}. The cost rises with new orders, and includes a penalty for lateness that nobody pays.`,
-          `自 ${first} 起，每次优化后未开工部分的成本。该成本随新订单增加，且含延期罚分，罚分无需任何一方支付。`,
+          `Work that had not started, after each optimisation since ${first}. The score adds penalties for lateness to the cost, so lower is better.`,
+          `自 ${first} 起，每次优化后未开工部分的评分，即成本加延期罚分，越低越好。`,
         )}
       >
         <Chart option={options.cost} label={costTitle} height={260} />
@@ -82,8 +81,8 @@ export function CostTrend({ points, since }: { points: Optimisation[]; since: st
       <Section
         title={gapTitle}
         hint={t(
-          'The share of the cost that a perfect plan could save at most.',
-          '理论最优方案最多还能节省的成本比例。',
+          'The share of the score that a perfect plan could save at most.',
+          '理论最优方案最多还能降低的评分比例。',
         )}
       >
         <Chart option={options.gap} label={gapTitle} height={180} />

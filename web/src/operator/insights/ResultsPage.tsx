@@ -12,7 +12,8 @@ import { Page } from '../../ui/Page';
 import { namer, useBuyers, useMembers } from '../data';
 import { useInsights } from './api';
 import { CostTrend } from './CostTrend';
-import { AgainstFirstCome, PromisesKept, Utilisation } from './Outcomes';
+import { AgainstFirstCome } from './FirstCome';
+import { Finished, Planned } from './Outcomes';
 import { PoolGain } from './PoolGain';
 import { Promises } from './Promises';
 import { Proofs } from './Proofs';
@@ -73,9 +74,15 @@ export default function ResultsPage(): ReactNode {
   return (
     <Page title={t('Results', '运营成效')}>
       <div className="stack">
+        <p className="results-purpose">
+          {t(
+            'Millpool sells machine shops’ idle hours to buyers at a promised price and date, around each shop’s own orders.',
+            'Millpool 在排好各厂自有订单之余，把空闲机时卖给需求方，并承诺价格和交期。',
+          )}
+        </p>
         <div className="results">
-          <Utilisation />
-          <PromisesKept />
+          <Planned />
+          <Finished />
           <AgainstFirstCome />
         </div>
         <div>

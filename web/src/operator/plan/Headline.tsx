@@ -3,41 +3,32 @@ import { Link } from 'react-router';
 import type { PlanSummary } from '../../gen/millpool/v1/plan_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
-import { Figures } from '../../ui/Figures';
-import { promisesNote } from './promises';
+import { HOUR_S } from '../../plant/common/time';
+import './headline.css';
 
-export function Headline({ summary }: { summary: PlanSummary }): ReactNode {
-  const [t, format] = [useT(), useFormat()];
-  const { bookingsOpen, bookingsAtRisk, assignments, costFen, bookedS, bookingsInDoubt } = summary;
-  const [operations, hours] = [format.number(assignments), format.number(Number(bookedS) / 3600)];
-  const promises = promisesNote(summary, t);
+function Figure({ label, value, children }: { label: string; value: string; children?: ReactNode }): ReactNode {
   return (
-    <Figures
-      figures={[
-        {
-          label: t('Open bookings', '在制订单'),
-          value: format.number(bookingsOpen),
-          note: t(`${operations} operations, ${hours} machine hours`, `${operations} 道工序，${hours} 机时`),
-        },
-        {
-          label: t('At risk', '交期有风险'),
-          value: format.number(bookingsAtRisk),
-          isAlarming: bookingsAtRisk > 0,
-          note: bookingsAtRisk ? <Link to="/orders">{promises}</Link> : promises,
-        },
-        {
-          label: t('In doubt', '按期把握不足'),
-          value: format.number(bookingsInDoubt),
-          note: t('On time as planned, with too little reserve', '按计划可按期，但余量不足'),
-        },
-        {
-          label: t('Plan cost', '计划成本'),
-          value: format.money(costFen),
-          note: (
-            <Link to="/insights">{t('With a penalty for lateness. See the results', '含延期罚分，查看运营成效')}</Link>
-          ),
-        },
-      ]}
-    />
+    <span role="group" aria-label={label}>
+      {label} <strong>{value}</strong> {children}
+    </span>
+  );
+}
+
+/** The plan's figures in one line. Those at risk include the late orders, and not the tight ones. */
+export function Headline({ summary }: { summary: PlanSummary }): ReactNode {
+  const t = useT();
+  const format = useFormat();
+  const { bookingsOpen, bookedS, bookingsAtRisk, bookingsLate, bookingsInDoubt } = summary;
+
+  const causes = bookingsLate > 0 ? t(`${bookingsLate} late`, `${bookingsLate} 个延期`) : t('Why?', '查看原因');
+  return (
+    <div className="plan-headline">
+      <Figure label={t('Open bookings', '在制订单')} value={format.number(bookingsOpen)} />
+      <Figure label={t('Machine hours', '已排机时')} value={format.number(Number(bookedS) / HOUR_S)} />
+      <Figure label={t('At risk', '交期有风险')} value={format.number(bookingsAtRisk)}>
+        {bookingsAtRisk > 0 && <Link to="/orders">{causes}</Link>}
+      </Figure>
+      {bookingsInDoubt > 0 && <Figure label={t('Tight', '交期偏紧')} value={format.number(bookingsInDoubt)} />}
+    </div>
   );
 }

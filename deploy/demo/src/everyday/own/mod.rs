@@ -20,6 +20,8 @@ const BLOCKING_PLANTS: usize = 4;
 const NOTICE_S: i64 = 10 * DAY_S;
 /// The pause between two planners' turns.
 const PAUSE: Duration = Duration::from_millis(200);
+/// Plants that enter their first orders together.
+const AT_ONCE: usize = 20;
 const STYLES: [Style; 6] =
     [Style::Routes, Style::Machining, Style::Reported, Style::Machining, Style::Machining, Style::Machining];
 
@@ -84,7 +86,7 @@ impl Planners {
         let planners = planning_plants(alliance).enumerate().map(async |(n, plant)| {
             let member_id = plant.member_id.clone();
             let style = if member_id == visitor_member { Style::Routes } else { STYLES[n % STYLES.len()] };
-            let shop = Shop { plant: plant.clone(), style };
+            let shop = Shop { plant: plant.clone(), style, has_peak: member_id == visitor_member };
             let client = sign_in(&member_id).await?;
 
             if style == Style::Routes {
@@ -107,7 +109,7 @@ impl Planners {
             Ok(Planner { shop, client, entered_until_s })
         });
         let planners =
-            stream::iter(planners).buffered(4).try_collect().await.context("entering own orders")?;
+            stream::iter(planners).buffered(AT_ONCE).try_collect().await.context("entering own orders")?;
         Ok(Planners { alliance: alliance.clone(), planners, added: 0, refusal: None })
     }
 

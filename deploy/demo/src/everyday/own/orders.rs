@@ -10,6 +10,13 @@ const LOT_EVERY_S: i64 = 2 * DAY_S;
 /// From a lot's material to its due date.
 const LEAD_S: i64 = 5 * DAY_S;
 const SETUP_S: u32 = 1800;
+/// The days of the peak, counted from the start.
+const PEAK_DAYS: [i64; 2] = [2, 3];
+/// The peak's lots, as shares of a lathe's day.
+const PEAK_PERCENT: [u32; 6] = [108, 95, 106, 110, 70, 60];
+const PEAK_PIECES: u32 = 120;
+/// From 06:00, when the alliance starts, to just before midnight.
+const PEAK_DUE_S: i64 = 18 * 3600 - 60;
 const SAWS: &str = "下料组";
 const BENCHES: &str = "钳工组";
 /// Machines that have only a name, with their groups.
@@ -33,7 +40,7 @@ pub(super) enum Style {
     Machining,
     /// The same, reported by its agent.
     Reported,
-    /// Whole routes and assemblies, with assumed progress. It starts with late orders, and has a buyer account.
+    /// Whole routes and assemblies, with assumed progress. It has a buyer account.
     Routes,
 }
 
@@ -41,6 +48,8 @@ pub(super) enum Style {
 pub(super) struct Shop {
     pub(super) plant: v1::Plant,
     pub(super) style: Style,
+    /// It starts with more turning than its lathes can do on time.
+    pub(super) has_peak: bool,
 }
 
 impl Shop {
@@ -69,7 +78,9 @@ impl Shop {
         if self.style == Style::Routes {
             let days = [Shift { weekdays: (1..=6).collect(), start_minute: 8 * 60, end_minute: 17 * 60 }];
             machines.extend(NAMED_MACHINES.map(|(name, group)| machine(name, group, &days)));
-            orders.extend(self.peak(alliance.blueprint.start_s));
+        }
+        if self.has_peak {
+            orders.extend(self.peak(alliance));
         }
         let plants = vec![v1::OwnPlant {
             plant_id: self.plant.id.clone(),
@@ -78,23 +89,35 @@ impl Shop {
         v1::OwnChange { plants, machines, orders, ..Default::default() }
     }
 
-    /// Assemblies that overload the bench from the third day on, so that a visitor finds late orders that overtime can save.
-    fn peak(&self, start_s: i64) -> impl Iterator<Item = OwnOrder> {
-        let parts = ["泵头总成", "滑阀组件", "减速箱总成", "输入轴总成", "分度盘总成", "夹爪组件"];
+    /// Lots that overload the lathes on the third and fourth day, so that a visitor finds late orders
+    /// that overtime can save.
+    fn peak(&self, alliance: &Alliance) -> Vec<OwnOrder> {
+        let parts = ["电机轴", "前端盖", "转子轴", "后端盖", "联轴器", "轴承座"];
+        let start_s = alliance.blueprint.start_s;
+        let lathes = self.machines(alliance).filter(|(_, it, _)| it.class() == MachineClass::Lathe);
+        let (group, name, ..) = vocabulary(MachineClass::Lathe);
 
-        (0..).zip(parts).map(move |(number, part): (i64, &str)| OwnOrder {
-            reference: format!("JJ-{}", 101 + number),
-            plant_id: self.plant.id.clone(),
-            quantity: 60,
-            steps: vec![step("装配", BENCHES, 900, 300)],
-            release_s: start_s + 2 * DAY_S,
-            // Two are due each evening.
-            due_s: start_s + (2 + number / 2) * DAY_S + 15 * 3600,
-            part: part.into(),
-            customer: BUYER_NAMES[number as usize].into(),
-            note: "客户要求提前交货".into(),
-            ..Default::default()
-        })
+        let mut orders = Vec::new();
+        for (_, _, shifts) in lathes {
+            let day_s: u32 = shifts.iter().map(|it| 60 * (it.end_minute - it.start_minute)).sum();
+            for day in PEAK_DAYS {
+                let number = orders.len();
+                let work_s = day_s * PEAK_PERCENT[number % PEAK_PERCENT.len()] / 100;
+                orders.push(OwnOrder {
+                    reference: format!("JJ-{}", 101 + number),
+                    plant_id: self.plant.id.clone(),
+                    quantity: PEAK_PIECES,
+                    steps: vec![step(name, group, SETUP_S, (work_s - SETUP_S) / PEAK_PIECES)],
+                    release_s: start_s + day * DAY_S,
+                    due_s: start_s + day * DAY_S + PEAK_DUE_S,
+                    part: parts[number % parts.len()].into(),
+                    customer: BUYER_NAMES[number % BUYER_NAMES.len()].into(),
+                    note: "客户要求提前交货".into(),
+                    ..Default::default()
+                });
+            }
+        }
+        orders
     }
 
     /// The orders whose material arrives in a period.
@@ -190,7 +213,8 @@ mod tests {
         let alliance = Alliance::new(Blueprint::demo(1, 1_764_540_000));
         let (v1::Window { start_s, end_s }, mut work_s) = (alliance.span(), 0);
         for plant in &alliance.plants {
-            let (shop, mut known) = (Shop { plant: plant.clone(), style: Style::Routes }, BTreeSet::new());
+            let (shop, mut known) =
+                (Shop { plant: plant.clone(), style: Style::Routes, has_peak: false }, BTreeSet::new());
             for order in
                 [0..start_s, start_s..end_s].into_iter().flat_map(|period| shop.orders(&alliance, period))
             {
