@@ -7,6 +7,7 @@
 use crate::base::id::{BookingId, MachineId, MemberId, PlantId, PrincipalId};
 use crate::base::refusal::Refusal;
 use crate::base::window::Windows;
+use crate::capacity::lead_time::LeadTime;
 use crate::capacity::registry::Machine;
 use crate::capacity::registry::Role;
 use crate::command::{Caller, Move};
@@ -418,6 +419,36 @@ impl State {
     /// Whether a plant has stated an order's times itself.
     pub(crate) fn ask_has_plant_times(&self, order: &Order, plant: &PlantId) -> bool {
         self.has_plant_times(order, plant)
+    }
+
+    /// The earliest promise that the lead times in an order's answer allow.
+    pub(crate) fn ask_earliest_promise(&self, order: &Order) -> Option<i64> {
+        self.earliest_promise(order)
+    }
+
+    /// The lead time that a plant has stated for an operation of a booked order.
+    pub(crate) fn ask_lead_time(&self, order: &Order, k: u32, plant: &PlantId) -> Option<LeadTime> {
+        self.booked_lead_time(order, k, plant)
+    }
+
+    /// Whether a lot's production is in doubt, given its plant's lead time.
+    pub(crate) fn ask_is_behind(&self, lot: &Booking, now: i64) -> bool {
+        self.is_behind(lot, now)
+    }
+
+    /// Whether a plant's fixed price holds for an order's quantity without a review.
+    pub(crate) fn ask_is_nearby_quantity(&self, order: &Order, plant: &PlantId) -> bool {
+        self.is_nearby_quantity(order, plant)
+    }
+
+    /// Whether a plant has answered an enquiry for part of the route.
+    pub(crate) fn ask_answers_in_part(&self, enquiry: &str, plant: &PlantId) -> bool {
+        !self.open_steps_of(enquiry, plant).is_empty()
+    }
+
+    /// A plant's own one-off cost in an answer that leaves steps to others. None for any other order.
+    pub(crate) fn ask_shared_one_off_fen(&self, order: &Order, plant: &PlantId) -> Option<i64> {
+        self.shared_one_off_fen(order, plant)
     }
 
     /// The buyers for which an order can be a repeat.

@@ -71,6 +71,7 @@ pub struct State {
     pub(crate) reminders: fulfilment::reminders::Tables,
     pub(crate) feeds: fulfilment::feed::Tables,
     pub(crate) parts: parts::Tables,
+    pub(crate) answers: parts::terms::Tables,
     pub(crate) learning: learning::Tables,
     pub(crate) indications: learning::indication::Tables,
     pub(crate) risks: learning::risks::Tables,

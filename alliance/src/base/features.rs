@@ -212,6 +212,8 @@ features! {
         OwnPieces,
         /// A company is warned before one of its tokens expires.
         TokenWarnings,
+        /// An answer has a lead time and can leave steps open. Enquiries have messages, and parts a last price.
+        LeadTimes,
     }
 }
 

@@ -5,6 +5,7 @@ pub mod catalogue;
 pub(crate) mod commercial;
 pub mod holidays;
 pub mod import;
+pub(crate) mod lead_time;
 mod legacy;
 pub mod lending;
 pub mod notice;

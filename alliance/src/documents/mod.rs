@@ -19,6 +19,7 @@ use crate::ledger::vat::{PutVatProfile, VatImage};
 use crate::orders::agreement::{AgreementImage, Priced};
 use crate::overtime::{LendOvertime, OvertimeImage, PlanChange};
 use crate::own::{Edit, OwnImage};
+use crate::parts::terms::{AnswerImage, NewMessage};
 use crate::shopfloor::reports::{CountedReport, ReportImage};
 use crate::supplies::{PlantPrices, SupplyImage};
 use std::hash::{Hash, Hasher};
@@ -154,6 +155,10 @@ pub enum Extension {
     FeedTables(FeedImage),
     /// In an image: price indications and their factor.
     IndicationTables(IndicationImage),
+    /// In a command: a question or a reply about an enquiry.
+    EnquiryMessage(Arc<NewMessage>),
+    /// In an image: lead times, messages and last prices.
+    AnswerTables(AnswerImage),
 }
 
 /// Only for the released `Hash` of [`Document`]. The state hash covers the tables themselves.

@@ -34,7 +34,7 @@ impl State {
     /// Whether a booking's promise is in doubt, and has not been reported as at risk.
     pub fn needs_warning(&self, id: &BookingId, now: i64) -> bool {
         let lots = self.lots(id);
-        lots.iter().any(|lot| lot.status == Status::Confirmed && lot.is_in_doubt(now))
+        lots.iter().any(|lot| lot.status == Status::Confirmed && self.ask_is_behind(lot, now))
             && Whole::of(&lots).map(|whole| whole.promise().by)
                 != self.notifications.warnings.get(&id.whole()).map(|warning| warning.promised_by)
     }

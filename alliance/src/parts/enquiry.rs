@@ -65,6 +65,11 @@ pub struct Enquiry {
 }
 
 impl AskedPlant {
+    /// A plant that has yet to respond.
+    pub(super) fn new(plant: PlantId, member: MemberId) -> AskedPlant {
+        AskedPlant { plant, member, stage: EnquiryStage::Asked, order: None, text: String::new() }
+    }
+
     /// Whether the plant can still get the order, provided that the enquiry is open.
     pub fn takes_part(&self) -> bool {
         matches!(self.stage, EnquiryStage::Asked | EnquiryStage::Answered)

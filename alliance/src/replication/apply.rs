@@ -193,6 +193,7 @@ impl State {
                 Some(Extension::SavePlant(form)) => self.save_plant(caller, form),
                 Some(Extension::CountedReport(report)) => self.report_counted(report),
                 Some(Extension::Priced(priced)) => self.state_price(caller, priced),
+                Some(Extension::EnquiryMessage(message)) => self.send_enquiry_message(caller, message),
                 Some(Extension::MarkRead(read)) => self.mark_read(caller, read),
                 _ => self.put_document(document),
             },

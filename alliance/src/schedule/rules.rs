@@ -190,6 +190,10 @@ impl State {
             ));
         }
 
+        if let Some(earliest) = self.ask_earliest_promise(order).filter(|earliest| *earliest > latest) {
+            return Err(before_lead_time("promised_by_s", latest, earliest));
+        }
+
         let needs_forecast =
             self.service_level_bp().is_some() || self.promises_arrival(order, lots.first().map(|lot| lot.id));
         Ok(match needs_forecast.then(|| self.forecast(lots)).flatten() {
@@ -687,4 +691,11 @@ pub(crate) fn unchanged(what: &impl std::fmt::Display, revision: u64, base: u64)
             base
         ),
     ))
+}
+
+/// The refusal of a `limit` that lies before the end of a plant's stated lead time.
+pub(crate) fn before_lead_time(field: &str, limit: i64, ready_at: i64) -> Refusal {
+    let accepted =
+        msg!("accepted-after-lead-time", "at least {ready_at}, when the plant's lead time ends", ready_at);
+    Refusal::of_field(Reason::LaterThanTerms, field, limit, accepted)
 }

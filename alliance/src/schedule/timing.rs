@@ -28,14 +28,16 @@ impl State {
 
     /// What would be promised for work that completes at `completes_at`: the fastest option promises its
     /// own completion with the policy's slack; others the due date where that is later. Never after the
-    /// deadline or the terms.
+    /// deadline or the terms, and never before a plant's stated lead time.
     pub fn promise_by(&self, order: &Order, terms: &Terms, completes_at: i64) -> i64 {
         let soon = completes_at + self.policy.promise_slack_s;
         let by = match terms.objective {
             Objective::Fastest => soon,
             _ => soon.max(order.due),
         };
-        [order.deadline, terms.promised_by].into_iter().flatten().fold(by, i64::min)
+        let by = [order.deadline, terms.promised_by].into_iter().flatten().fold(by, i64::min);
+
+        self.ask_earliest_promise(order).map_or(by, |earliest| by.max(earliest))
     }
 
     /// A machine's frozen stretch ends here: what starts sooner is not moved by optimisation. See [`State::is_frozen`].

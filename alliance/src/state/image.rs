@@ -153,6 +153,7 @@ impl State {
             unless_empty(self.feeds.image()).map(Extension::FeedTables),
             unless_empty(self.reports.image()).map(Extension::ReportTables),
             unless_empty(self.indications.image()).map(Extension::IndicationTables),
+            unless_empty(self.answers.image()).map(Extension::AnswerTables),
         ];
         image
             .documents
@@ -168,6 +169,7 @@ impl State {
         let mut agreements = Default::default();
         let mut feeds = Default::default();
         let mut indications = Default::default();
+        let mut answers = Default::default();
         let mut reports = Default::default();
         for extension in image.documents.iter().filter_map(|document| document.extension()) {
             match extension {
@@ -183,6 +185,7 @@ impl State {
                 Extension::FeedTables(tables) => feeds = tables.clone(),
                 Extension::ReportTables(tables) => reports = tables.clone(),
                 Extension::IndicationTables(tables) => indications = tables.clone(),
+                Extension::AnswerTables(tables) => answers = tables.clone(),
                 _ => {}
             }
         }
@@ -218,6 +221,7 @@ impl State {
             reminders: fulfilment::reminders::Tables::load(&mut reminders),
             feeds: fulfilment::feed::Tables::load(&mut feeds),
             parts: parts::Tables::load(&mut image.parts),
+            answers: parts::terms::Tables::load(&mut answers),
             learning: learning::Tables::load(&mut image.learning),
             ledger: Ledger::from_image(image.ledger),
             format: image.format,

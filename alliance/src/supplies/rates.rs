@@ -31,10 +31,17 @@ impl State {
 
     /// The rates in the answer that an order books, unless its blank has changed.
     fn answered_rates(&self, order: &Order, plant: &PlantId) -> Option<&PriceList> {
-        let answer = order.options.as_ref()?.answer.as_ref().filter(|answer| answer.plant == *plant)?;
+        let answer = order.options.as_ref()?.answer.as_ref()?;
         let terms = self.offer_terms(&answer.enquiry, plant)?;
 
-        (terms.mass_g == order.mass_g).then_some(&terms.rates)
+        // The first plant of a joint answer chooses the blank.
+        let holds = match answer.plant == *plant {
+            true => terms.mass_g == order.mass_g,
+            false => {
+                self.ask_answers_in_part(&answer.enquiry, plant) && self.ask_has_plant_times(order, plant)
+            }
+        };
+        holds.then_some(&terms.rates)
     }
 
     /// The rates that price a whole order at one plant.

@@ -76,6 +76,7 @@ write!(
     RemovePartRequest,
     OpenEnquiryRequest,
     AnswerEnquiryRequest,
+    SendEnquiryMessageRequest,
     CloseEnquiryRequest,
     ActRequest,
     PutCompanyRequest,
@@ -274,10 +275,12 @@ methods! {
     write remove_part RemovePart(RemovePartRequest) -> RemovePartResponse;
     /// The plants that can be asked for times.
     read list_eligible_plants ListEligiblePlants(ListEligiblePlantsRequest) -> ListEligiblePlantsResponse;
-    /// Asks plants for a route and times. An empty request id is filled in.
+    /// Asks plants for a price and a lead time. An empty request id is filled in.
     write open_enquiry OpenEnquiry(OpenEnquiryRequest) -> OpenEnquiryResponse;
     /// Answers or declines an enquiry. An empty request id is filled in.
     write answer_enquiry AnswerEnquiry(AnswerEnquiryRequest) -> AnswerEnquiryResponse;
+    /// Writes to the other side of an enquiry. An empty request id is filled in.
+    write send_enquiry_message SendEnquiryMessage(SendEnquiryMessageRequest) -> SendEnquiryMessageResponse;
     /// Closes an enquiry. An empty request id is filled in.
     write close_enquiry CloseEnquiry(CloseEnquiryRequest) -> CloseEnquiryResponse;
     /// One enquiry.

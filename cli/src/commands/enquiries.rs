@@ -1,4 +1,4 @@
-//! `millpool enquiry`: asking plants for a route and times, answering, and booking an answer.
+//! `millpool enquiry`: asking plants for a price and a lead time, answering, and booking an answer.
 
 use super::details::{self, DetailsArgs, DrawingFiles};
 use super::order_options::OrderFlags;
@@ -19,11 +19,13 @@ Examples:
   millpool enquiry ask --quantity 20 --material 45钢 --size Φ50x200 --mass 3kg --due +30d \\
       --drawing shaft.pdf
   millpool drawings get q3f09a1c2
-  millpool enquiry answer q3f09a1c2 --op 'lathe setup=40m run=9m' --one-off 180 --reason 软爪
+  millpool enquiry say q3f09a1c2 '倒角是 C1 吗？'
+  millpool enquiry answer q3f09a1c2 --per-piece 12 --lead-days 7
+  millpool enquiry answer q3f09a1c2 --per-piece 12 --lead-days 5 --steps lathe,mill --lacks mill
   millpool enquiry show q3f09a1c2
   millpool enquiry book q3f09a1c2 --plant ya-1 --at-most 900")]
 pub(crate) enum EnquiryCommand {
-    /// Ask up to three plants for a route and times
+    /// Ask up to three plants for a price and a lead time
     Ask(Box<AskArgs>),
     /// List the enquiries that you have made or received
     List(LimitArgs),
@@ -32,8 +34,15 @@ pub(crate) enum EnquiryCommand {
         /// The enquiry
         enquiry: String,
     },
-    /// State your plant's route and times; your plant bears an overrun
-    Answer(AnswerArgs),
+    /// State your plant's price and lead time; your plant bears an overrun
+    Answer(Box<AnswerArgs>),
+    /// Ask the other side a question, or reply to one
+    Say {
+        #[command(flatten)]
+        target: Target,
+        /// The message
+        text: String,
+    },
     /// Decline an enquiry, or withdraw your answer
     Decline {
         #[command(flatten)]
@@ -87,8 +96,23 @@ pub(crate) struct Target {
 pub(crate) struct AnswerArgs {
     #[command(flatten)]
     target: Target,
-    /// One step of the route, as for 'millpool quote'; repeat in sequence
-    #[arg(long = "op", value_name = "STEP", required = true, value_parser = route::operation)]
+    /// Calendar days from the booking, or from when the pieces reach you
+    #[arg(long, value_name = "DAYS")]
+    lead_days: Option<u32>,
+    /// The classes of the route, without times [default: the suggested route]
+    #[arg(
+        long,
+        value_name = "CLASS",
+        value_delimiter = ',',
+        conflicts_with = "operations",
+        requires = "lead_days"
+    )]
+    steps: Vec<String>,
+    /// A class in the route that you leave to other plants; repeatable
+    #[arg(long, value_name = "CLASS", value_delimiter = ',', requires = "lead_days")]
+    lacks: Vec<String>,
+    /// One step of the route with its times, as for 'millpool quote'; repeat in sequence
+    #[arg(long = "op", value_name = "STEP", required_unless_present_any = ["lead_days", "dry_run"], value_parser = route::operation)]
     operations: Vec<v1::Operation>,
     /// A one-off cost such as a fixture, in CNY
     #[arg(long, value_name = "MONEY", requires = "reason", value_parser = flag(parse::money_fen))]
@@ -111,13 +135,13 @@ pub(crate) struct AnswerArgs {
     /// The blank's mass, such as 3kg
     #[arg(long, value_parser = flag(parse::mass_g))]
     mass: Option<u64>,
-    /// Insist on a price that was questioned as a likely typing error
+    /// Insist on a price or a lead time that was questioned
     #[arg(long)]
     confirm: bool,
     /// A remark for the buyer
     #[arg(long, value_name = "TEXT")]
     reason: Option<String>,
-    /// Show the price without sending the answer
+    /// Show the price, and suggestions, without sending the answer
     #[arg(long)]
     dry_run: bool,
 }
@@ -144,6 +168,7 @@ pub(crate) async fn run(command: &EnquiryCommand, context: &mut Context<'_>) -> 
         EnquiryCommand::List(limit) => list(*limit, &client, context).await,
         EnquiryCommand::Show { enquiry } => show(enquiry, &client, context).await,
         EnquiryCommand::Answer(args) => respond(&args.target, answer(args)?, &client, context).await,
+        EnquiryCommand::Say { target, text } => say(target, text, &client, context).await,
         EnquiryCommand::Decline { target, reason } => {
             let request = AnswerEnquiryRequest { decline: true, text: reason.clone(), ..Default::default() };
             respond(target, request, &client, context).await
@@ -171,14 +196,7 @@ async fn ask(args: &AskArgs, client: &Client, context: &mut Context<'_>) -> Resu
         ("--due", order.due_s != 0),
     ])?;
     if !args.needs.is_empty() {
-        let classes = args.needs.iter().map(|name| route::class(name));
-        order.route = classes
-            .map(|(class, class_name)| v1::Operation {
-                class: class.into(),
-                class_name,
-                ..Default::default()
-            })
-            .collect();
+        order.route = untimed_route(&args.needs);
     }
     let files = DrawingFiles::check(&args.order_details.drawings)?;
     if args.dry_run {
@@ -190,7 +208,7 @@ async fn ask(args: &AskArgs, client: &Client, context: &mut Context<'_>) -> Resu
             for plant in &found.plants {
                 sheet.row([plant.plant_id.clone(), plant.name.clone(), plant.class_ids.join(", ")]);
             }
-            print_sheet(&sheet, "No single plant can make this part.", output)
+            print_sheet(&sheet, "No plant can make this part.", output)
         });
     }
     files.upload(&mut order, client).await?;
@@ -203,6 +221,31 @@ async fn ask(args: &AskArgs, client: &Client, context: &mut Context<'_>) -> Resu
         })
         .await?;
     context.output.answer("OpenEnquiryResponse", &opened, |output| print(opened.enquiry.as_ref(), output))
+}
+
+fn untimed_route(classes: &[String]) -> Vec<v1::Operation> {
+    let step = |(class, class_name): (v1::MachineClass, String)| v1::Operation {
+        class: class.into(),
+        class_name,
+        ..Default::default()
+    };
+    classes.iter().map(|name| step(route::class(name))).collect()
+}
+
+/// The indexes of the operations whose classes the plant lacks.
+fn open_steps(route: &[v1::Operation], lacks: &[String]) -> Result<Vec<u32>, Failure> {
+    let mut open = Vec::new();
+    for (name, lacking) in lacks.iter().zip(untimed_route(lacks)) {
+        let is_lacking =
+            |step: &v1::Operation| (step.class, &step.class_name) == (lacking.class, &lacking.class_name);
+        if !route.iter().any(is_lacking) {
+            return Err(Failure::Usage(format!(
+                "--lacks: '{name}' is not in the route; add it to --steps or --op"
+            )));
+        }
+        open.extend((0..).zip(route).filter(|(_, step)| is_lacking(step)).map(|(k, _)| k));
+    }
+    Ok(open)
 }
 
 async fn get(id: &str, client: &Client) -> Result<v1::GetEnquiryResponse, Failure> {
@@ -224,7 +267,11 @@ async fn chosen(target: &Target, must_have_answered: bool, client: &Client) -> R
 
 fn answer(args: &AnswerArgs) -> Result<AnswerEnquiryRequest, Failure> {
     let mut work = Order { route: args.operations.clone(), ..Default::default() };
-    route::fold_outside_steps(&mut work)?;
+    if work.route.is_empty() {
+        work.route = untimed_route(&args.steps);
+    } else {
+        route::fold_outside_steps(&mut work)?;
+    }
     work.route
         .iter_mut()
         .filter(|step| step.pause == 0 && !step.splittable)
@@ -242,6 +289,9 @@ fn answer(args: &AnswerArgs) -> Result<AnswerEnquiryRequest, Failure> {
         mass_g: args.mass.unwrap_or(0),
         prices: (prices != v1::PriceList::default()).then_some(prices),
         valid_days: args.valid_days.unwrap_or(0),
+        lead_days: args.lead_days.unwrap_or(0),
+        lead_days_confirmed: args.confirm,
+        open_steps: open_steps(&work.route, &args.lacks)?,
         route: work.route,
         wait_before_s: work.wait_before_s,
         outside_step_before: work.outside_step_before,
@@ -273,7 +323,38 @@ async fn respond(
     if is_preview {
         context.output.notice("Dry run: the answer was not sent.")?;
     }
-    context.output.answer("AnswerEnquiryResponse", &sent, |output| print(sent.enquiry.as_ref(), output))
+    context.output.answer("AnswerEnquiryResponse", &sent, |output| {
+        print(sent.enquiry.as_ref(), output)?;
+        print_suggestions(&sent, output)
+    })
+}
+
+fn print_suggestions(preview: &v1::AnswerEnquiryResponse, output: &mut Output) -> Result<(), Failure> {
+    if preview.suggested_fen_per_piece > 0 {
+        let doubt = if preview.is_price_rough { " (rough; check it)" } else { "" };
+        output.line(format!(
+            "\nSuggested price: {} a piece{doubt}.",
+            display::money(preview.suggested_fen_per_piece)
+        ))?;
+    }
+
+    if preview.plan_lead_days > 0 {
+        let (suggested, least) = (preview.suggested_lead_days, preview.plan_lead_days);
+        output.line(format!("Suggested lead time: {suggested} d. Your plan needs {least} d."))?;
+    }
+    Ok(())
+}
+
+async fn say(target: &Target, text: &str, client: &Client, context: &mut Context<'_>) -> Result<(), Failure> {
+    let request = v1::SendEnquiryMessageRequest {
+        plant_id: chosen(target, false, client).await?.plant_id,
+        request_id: context.request(&target.repeat).0,
+        enquiry_id: target.enquiry.clone(),
+        text: text.to_owned(),
+    };
+
+    let sent = client.send_enquiry_message(request).await?;
+    context.output.answer("SendEnquiryMessageResponse", &sent, |output| print(sent.enquiry.as_ref(), output))
 }
 
 async fn book(args: &BookAnswerArgs, client: &Client, context: &mut Context<'_>) -> Result<(), Failure> {
@@ -411,6 +492,52 @@ fn print(enquiry: Option<&Enquiry>, output: &mut Output) -> Result<(), Failure> 
     rows.extend(route::in_words(order).lines().map(|step| ("needs", printable(step))));
     output.particulars(&rows)?;
     details::print(order, output)?;
+
+    output.line("")?;
+    output.sheet(&answer_sheet(enquiry, order, output))?;
+    print_messages(enquiry, output)
+}
+
+fn print_messages(enquiry: &Enquiry, output: &mut Output) -> Result<(), Failure> {
+    let mut sheet = Sheet::new(&["SENT", "FROM", "TO", "MESSAGE"]);
+    for plant in &enquiry.plants {
+        for message in &plant.messages {
+            let (from, to) = match message.is_from_buyer {
+                true => (enquiry.buyer_name.clone(), plant.plant_id.clone()),
+                false => (plant.plant_id.clone(), enquiry.buyer_name.clone()),
+            };
+            sheet.row([display::time(message.sent_at_s, &output.clock), from, to, message.text.clone()]);
+        }
+    }
+
+    if !sheet.is_empty() {
+        output.line("")?;
+        output.sheet(&sheet)?;
+    }
+    Ok(())
+}
+
+fn response(plant: &AskedPlant) -> String {
+    let partners = plant.whole.iter().flat_map(|whole| whole.plant_ids.iter().skip(1));
+    let partners: Vec<&str> = partners.map(String::as_str).collect();
+
+    match plant.stage() {
+        EnquiryStage::Unspecified | EnquiryStage::Asked => "asked".to_owned(),
+        EnquiryStage::Answered if !partners.is_empty() => format!("answered with {}", partners.join(", ")),
+        EnquiryStage::Answered if !plant.awaited_class_ids.is_empty() => {
+            format!("awaits a price for {}", plant.awaited_class_ids.join(", "))
+        }
+        EnquiryStage::Answered if plant.whole.is_none() && !plant.open_steps.is_empty() => {
+            "answered in part".to_owned()
+        }
+        EnquiryStage::Answered => "answered".to_owned(),
+        EnquiryStage::Declined => "declined".to_owned(),
+        EnquiryStage::Unanswered => "no answer".to_owned(),
+        EnquiryStage::Booked => "booked".to_owned(),
+    }
+}
+
+fn answer_sheet(enquiry: &Enquiry, order: &Order, output: &Output) -> Sheet {
     let money = |fen: i64| if fen > 0 { display::money(fen) } else { String::new() };
     let mut sheet = Sheet::new(&[
         "PLANT",
@@ -419,26 +546,22 @@ fn print(enquiry: Option<&Enquiry>, output: &mut Output) -> Result<(), Failure> 
         ">PER PIECE",
         ">ONE-OFF",
         ">ABOUT",
+        ">DAYS",
         "BLANK",
         "HOLDS UNTIL",
         "REMARK",
     ]);
     for plant in &enquiry.plants {
-        let stage = match plant.stage() {
-            EnquiryStage::Unspecified | EnquiryStage::Asked => "asked",
-            EnquiryStage::Answered => "answered",
-            EnquiryStage::Declined => "declined",
-            EnquiryStage::Unanswered => "no answer",
-            EnquiryStage::Booked => "booked",
-        };
+        let lead_days = plant.whole.as_ref().map_or(plant.lead_days, |whole| whole.lead_days);
         let steps = plant.order.as_ref().map(route::in_words).unwrap_or_default();
         sheet.row([
             plant.plant_id.clone(),
-            stage.to_owned(),
+            response(plant),
             steps,
             money(plant.fen_per_piece),
             money(plant.one_off_fen),
             money(plant.estimate_fen),
+            if lead_days > 0 { lead_days.to_string() } else { String::new() },
             plant.order.as_ref().map(blank).filter(|own| *own != blank(order)).unwrap_or_default(),
             if plant.fen_per_piece > 0 {
                 display::time(plant.valid_until_s, &output.clock)
@@ -448,9 +571,17 @@ fn print(enquiry: Option<&Enquiry>, output: &mut Output) -> Result<(), Failure> 
             plant.text.clone(),
         ]);
     }
-    sheet.drop_if_empty(&["ROUTE", "PER PIECE", "ONE-OFF", "ABOUT", "BLANK", "HOLDS UNTIL", "REMARK"]);
-    output.line("")?;
-    Ok(output.sheet(&sheet)?)
+    sheet.drop_if_empty(&[
+        "ROUTE",
+        "PER PIECE",
+        "ONE-OFF",
+        "ABOUT",
+        "DAYS",
+        "BLANK",
+        "HOLDS UNTIL",
+        "REMARK",
+    ]);
+    sheet
 }
 
 /// Prints the enquiries of a to-do list.

@@ -492,6 +492,9 @@ fn any_extension(r: &mut Rng) -> millpool_alliance::documents::Extension {
                     fen_per_piece: i64::from(any_u32(r)) + 1,
                     rates: Default::default(),
                     valid_days: any_u32(r),
+                    lead_days: any_u32(r),
+                    open_steps: vec![any_u32(r)],
+                    derived_steps: vec![any_u32(r)],
                 }
                 .into(),
             )

@@ -25,8 +25,8 @@ impl State {
         self.end_moved_jobs(t, lot, None);
         let known = t.jobs.len();
         self.add_jobs(t, lot);
-        if let (0, Some(first), Some(answer)) = (known, t.jobs.first_mut(), lot.order.booked_answer()) {
-            first.one_off_fen = answer.one_off_fen;
+        if known == 0 {
+            self.add_answered_one_offs(t, lot);
         }
         for j in current(t) {
             self.reconcile_job(t, j, lot);
@@ -39,6 +39,22 @@ impl State {
                     msg!("event-job-planned", "A job is provisionally planned at {plant}", plant),
                 );
             }
+        }
+    }
+
+    /// Gives each plant's first job the one-off cost in its answer.
+    fn add_answered_one_offs(&self, t: &mut Traveller, lot: &Booking) {
+        let Some(answer) = lot.order.booked_answer() else { return };
+
+        for j in 0..t.jobs.len() {
+            let plant = &t.jobs[j].plant;
+            let is_first_at_plant = t.jobs[..j].iter().all(|earlier| earlier.plant != *plant);
+
+            t.jobs[j].one_off_fen = match self.ask_shared_one_off_fen(&lot.order, plant) {
+                Some(fen) if is_first_at_plant => fen,
+                None if j == 0 => answer.one_off_fen,
+                _ => 0,
+            };
         }
     }
 

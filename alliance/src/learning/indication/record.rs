@@ -116,9 +116,11 @@ impl State {
         let mut fen = answer.one_off_fen;
         for lot in &lots {
             for (k, operation) in lot.order.route.iter().enumerate() {
-                let by_use = price::reckon(operation, lot.order.quantity, self.machine_of_step(lot, k)?);
-                fen +=
-                    self.fixed_fen(lot, k, &answer.plant).unwrap_or(by_use.processing_fen + by_use.setup_fen);
+                let machine = self.machine_of_step(lot, k)?;
+                let by_use = price::reckon(operation, lot.order.quantity, machine);
+                fen += self
+                    .fixed_fen(lot, k, &machine.plant)
+                    .unwrap_or(by_use.processing_fen + by_use.setup_fen);
             }
         }
 

@@ -76,12 +76,26 @@ pub struct Priced {
     pub rates: PriceList,
     /// How many days an answer holds; 0 for as long as its enquiry.
     pub valid_days: u32,
+    /// An answer's lead time; 0 for none. With one, its price can be 0, which is pay by use.
+    pub lead_days: u32,
+    /// The operations that an answer leaves to other plants.
+    pub open_steps: Vec<u32>,
+    /// The operations whose times were derived from its price.
+    pub derived_steps: Vec<u32>,
 }
 
 impl Priced {
     /// One without further terms.
     pub fn new(command: Command, fen_per_piece: i64) -> Priced {
-        Priced { command, fen_per_piece, rates: PriceList::default(), valid_days: 0 }
+        Priced {
+            command,
+            fen_per_piece,
+            rates: PriceList::default(),
+            valid_days: 0,
+            lead_days: 0,
+            open_steps: Vec::new(),
+            derived_steps: Vec::new(),
+        }
     }
 }
 

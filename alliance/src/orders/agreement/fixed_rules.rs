@@ -76,10 +76,12 @@ impl State {
         let Some((old, new)) = self.bookings().was(&lot).zip(self.bookings().get(&lot)) else { return false };
         let agreed = self.agreements.fixed.was(&lot).into_iter().flat_map(|row| &row.prices);
 
-        agreed.filter(|it| it.plant == *plant).any(|it| {
-            new.order.quantity < old.order.quantity
-                || self.fixed_fen(new, it.operation as usize, plant).is_none()
-        })
+        let has_too_few =
+            new.order.quantity < old.order.quantity && !self.ask_is_nearby_quantity(&new.order, plant);
+
+        agreed
+            .filter(|it| it.plant == *plant)
+            .any(|it| has_too_few || self.fixed_fen(new, it.operation as usize, plant).is_none())
     }
 
     /// Whether this entry has changed the drawings or the note for which a plant has fixed its price.
@@ -141,6 +143,13 @@ impl State {
     #[doc(hidden)]
     pub fn offer_terms(&self, enquiry: &str, plant: &PlantId) -> Option<&OfferTerms> {
         self.agreements.offered.get(enquiry)?.terms.iter().find(|terms| terms.plant == *plant)
+    }
+
+    /// The price of a piece in a plant's answer; 0 if it is paid by use.
+    #[doc(hidden)]
+    pub fn answered_fen_per_piece(&self, enquiry: &str, plant: &PlantId) -> i64 {
+        let prices = self.agreements.offered.get(enquiry).into_iter().flat_map(|offered| &offered.prices);
+        prices.filter(|price| price.plant == *plant).map(|price| price.fen_per_piece).sum()
     }
 
     /// Replaces the prices in a plant's answer.

@@ -548,7 +548,7 @@ impl State {
         }
 
         let forecast = self.forecast(lots).filter(|_| self.has(Feature::ChangesKeepAgreement))?;
-        Some(forecast.safe_at.min(new))
+        Some(forecast.safe_at.max(self.ask_earliest_promise(order).unwrap_or(0)).min(new))
     }
 
     fn set_promised_time(&mut self, lots: &[Arc<Booking>], by: i64) {

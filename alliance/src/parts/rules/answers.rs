@@ -4,40 +4,20 @@ use super::enquiries::closed;
 use super::*;
 use crate::base::features::Feature;
 use crate::ledger::Account;
-use crate::orders::booking::Status;
+use crate::orders::booking::{Booking, Status};
 use crate::orders::eligibility::eligible;
 use crate::orders::lots::Whole;
 use crate::orders::options::{BookedAnswer, OrderOptions};
 use crate::orders::price;
+use crate::schedule::rules::before_lead_time;
 use crate::state::BookingRule;
 
 const ONE_OFF_MAX_FEN: i64 = 1_000_000_000;
 
-/// Whether `order` asks for no other or more work than a plant has answered for.
-fn covers(answered: &Order, order: &Order) -> bool {
-    let stock = |order: &Order| (order.size, order.mass_g, order.wait_before_s, order.supplies());
-    let note = |order: &Order| order.details.as_ref().map(|details| details.note.clone());
-    let duties = |order: &Order| {
-        order.options.as_ref().map(|options| (options.first_article, options.handover, options.fix_plants))
-    };
-    duties(order) == duties(answered)
-        && order.booked_answer() == answered.booked_answer()
-        && order.quantity <= answered.quantity
-        && order.material == answered.material
-        && stock(order) == stock(answered)
-        && drawings(order) == drawings(answered)
-        && note(order) == note(answered)
-        && stated_route(order) == answered.route
-}
-
 impl State {
     /// Whether this plant has stated the order's times itself. It then needs no review, and bears an overrun.
     pub fn has_plant_times(&self, order: &Order, plant: &PlantId) -> bool {
-        let answer = order.booked_answer().filter(|answer| answer.plant == *plant);
-        let enquiry = answer.and_then(|answer| self.enquiry(&answer.enquiry));
-        enquiry.is_some_and(|enquiry| {
-            enquiry.plants.iter().flat_map(|asked| &asked.order).any(|answered| covers(answered, order))
-        })
+        self.answer_in(order).is_some_and(|answer| answer.makers.iter().flatten().any(|maker| maker == plant))
     }
 
     /// The plant at which an order must be booked, because it books that plant's answer. Amendments follow the usual rules.
@@ -47,9 +27,12 @@ impl State {
     }
 
     /// The price (fen) and time (s) of an order on a plant's cheapest machines; refused if it has none for an operation.
+    /// It leaves out the steps that the plant's answer leaves to others.
     pub fn lowest_price_at(&self, order: &Order, plant: &PlantId) -> Result<(i64, i64), Refusal> {
+        let open = order.booked_answer().map_or(&[][..], |answer| self.open_steps_of(&answer.enquiry, plant));
         let (mut total_fen, mut total_s) = (0, 0);
-        for (k, operation) in order.route.iter().enumerate() {
+
+        for (k, operation) in order.route.iter().enumerate().filter(|(k, _)| !open.contains(&(*k as u32))) {
             let machines = self
                 .machines_with_time()
                 .filter(|machine| machine.plant == *plant && eligible(order, operation, machine));
@@ -85,19 +68,16 @@ impl State {
         let asked = &enquiry.plants[index];
         let order = match &answer.work {
             Some(work) if enquiry.may_answer(asked, self.now) => {
-                Some(self.answered_order(&enquiry, &answer, work)?)
+                Some(self.store_terms(&enquiry, &answer, work, priced)?)
             }
-            None if enquiry.is_open(self.now) && asked.takes_part() => None,
+            None if enquiry.is_open(self.now) && asked.takes_part() => {
+                self.set_answer_terms(&enquiry.id, &answer.plant, None);
+                self.offer_prices(&enquiry.id, &answer.plant, Vec::new(), None);
+                None
+            }
             _ => return Err(closed()),
         };
-        match order.as_ref().zip(priced) {
-            Some((order, priced)) => self.fix_offer(&enquiry, &answer.plant, order, priced)?,
-            None => self.offer_prices(&enquiry.id, &answer.plant, Vec::new(), None),
-        }
 
-        if let Some(order) = &order {
-            self.lowest_price_at(order, &answer.plant)?;
-        }
         let words = answer.text.trim();
         let needs_reason = order.is_none() || answer.one_off_fen > 0;
         text("text", &words.replace(['\r', '\n', '\t'], " "), needs_reason.into(), 500)?;
@@ -106,15 +86,57 @@ impl State {
         asked.stage = if order.is_some() { EnquiryStage::Answered } else { EnquiryStage::Declined };
         asked.order = order.map(Arc::new);
         asked.text = words.to_owned();
+
+        self.settle_question(&enquiry.id, &answer.plant);
         self.alert_of_answer(&enquiry, &enquiry.plants[index]);
+        self.ask_about_open_steps(&mut enquiry);
         self.parts.put_enquiry(Arc::new(enquiry));
 
         firm.map_or(Ok(()), |firm| self.check_offer_kept(&answer, &firm))
     }
 
+    /// Stores an answer's lead time and price, and returns its order.
+    fn store_terms(
+        &mut self,
+        enquiry: &Enquiry,
+        answer: &PlantAnswer,
+        work: &Order,
+        priced: Option<&Priced>,
+    ) -> Result<Order, Refusal> {
+        let plant = &answer.plant;
+        let checked = priced.map(|priced| self.checked_terms(plant, work, enquiry.order.quantity, priced));
+        let terms = checked.transpose()?.flatten();
+
+        let open = terms.as_ref().map_or(&[][..], |terms| &terms.open_steps);
+        let order = self.answered_order(enquiry, answer, work, open)?;
+        self.check_open_steps(&order, open, plant)?;
+
+        self.set_answer_terms(&enquiry.id, plant, terms);
+        match priced.filter(|priced| !priced.is_by_use()) {
+            Some(priced) => self.fix_offer(enquiry, plant, &order, priced)?,
+            None => self.offer_prices(&enquiry.id, plant, Vec::new(), None),
+        }
+
+        self.lowest_price_at(&order, plant)?;
+        Ok(order)
+    }
+
+    /// The operations that a plant's answer covers.
+    pub(super) fn own_steps(&self, enquiry: &str, order: &Order, plant: &PlantId) -> Vec<u32> {
+        let open = self.open_steps_of(enquiry, plant);
+        (0..order.route.len() as u32).filter(|k| !open.contains(k)).collect()
+    }
+
     fn alert_of_answer(&mut self, enquiry: &Enquiry, asked: &AskedPlant) {
         let plant = self.plant_name(&asked.plant);
+        let is_partial = !self.open_steps_of(&enquiry.id, &asked.plant).is_empty();
+
         let summary = match asked.stage {
+            EnquiryStage::Answered if is_partial && !self.is_in_whole_answer(enquiry, asked) => msg!(
+                "event-enquiry-answered-in-part",
+                "{plant} has priced its part of the route; the other steps await a price",
+                plant
+            ),
             EnquiryStage::Answered => msg!(
                 "event-enquiry-answered",
                 "{plant} has stated a route and times; you can book them until {until}",
@@ -132,12 +154,13 @@ impl State {
         );
     }
 
-    /// The order that books an answer.
-    fn answered_order(
+    /// The order that books an answer. Its `open` steps need no times.
+    pub(super) fn answered_order(
         &self,
         enquiry: &Enquiry,
         answer: &PlantAnswer,
         work: &Order,
+        open: &[u32],
     ) -> Result<Order, Refusal> {
         within("one_off_fen", answer.one_off_fen, 0, ONE_OFF_MAX_FEN)?;
         self.check_one_off_chargeable(answer.one_off_fen)?;
@@ -166,7 +189,12 @@ impl State {
                 work.details.as_ref().map_or(0, |details| details.diameter_mm);
         }
 
-        self.check_order(&order)?;
+        let mut timed = order.clone();
+        for k in open {
+            let step = &mut timed.route[*k as usize];
+            step.run_s_per_lot = step.run_s_per_lot.max(1);
+        }
+        self.check_order(&timed)?;
         Ok(order)
     }
 
@@ -193,9 +221,12 @@ impl State {
             return Err(Refusal::new(Reason::WrongStatus, message));
         }
 
-        if self.has_plant_times(order, &answer.plant) && order.quantity == enquiry.order.quantity {
+        let whole = self.answer_in(order);
+        if whole.is_some_and(|whole| self.whole_quantities(&enquiry, &whole).contains(&order.quantity)) {
+            self.check_deadline(order)?;
             return self.check_one_off_chargeable(answer.one_off_fen);
         }
+
         let message = msg!(
             "enquiry-answer-differs",
             "the order differs from the plant's current answer; open the enquiry again"
@@ -203,6 +234,23 @@ impl State {
         Err(Refusal {
             field: "order.options.answer".into(),
             ..Refusal::new(Reason::RevisionMismatch, message)
+        })
+    }
+
+    fn check_deadline(&self, order: &Order) -> Result<(), Refusal> {
+        match order.deadline.zip(self.earliest_promise(order)) {
+            Some((deadline, earliest)) if deadline < earliest => {
+                Err(before_lead_time("order.deadline_s", deadline, earliest))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Whether each operation of a lot is at the plant that has answered for it.
+    fn is_placed_as_answered(&self, lot: &Booking, answer: &WholeAnswer) -> bool {
+        lot.steps.iter().zip(&answer.makers).all(|(step, maker)| {
+            let Some((place, maker)) = step.place.as_ref().zip(maker.as_ref()) else { return true };
+            self.station(&place.machine).is_ok_and(|station| station.machine.plant == *maker)
         })
     }
 
@@ -214,12 +262,11 @@ impl State {
         let lots = self.lots(&id);
         let Some(whole) = Whole::of(&lots) else { return Ok(()) };
         let buyer = &whole.first.buyer;
-        self.check_booked_answer(buyer, &whole.order())?;
-        let mut places = lots.iter().flat_map(|lot| &lot.steps).flat_map(|step| &step.place);
-        if whole.status() == Status::Held
-            || !places.all(|place| {
-                self.station(&place.machine).is_ok_and(|station| station.machine.plant == answer.plant)
-            })
+        let order = whole.order();
+        self.check_booked_answer(buyer, &order)?;
+
+        let booked = self.answer_in(&order).ok_or_else(closed)?;
+        if whole.status() == Status::Held || !lots.iter().all(|lot| self.is_placed_as_answered(lot, &booked))
         {
             let message =
                 msg!("enquiry-booked-otherwise", "an answer is booked at its own plant, and without a hold");
@@ -230,11 +277,11 @@ impl State {
             if self.applies(BookingRule::OneOffLines, id) { 0 } else { answer.one_off_fen },
         )?;
         let mut enquiry = self.own_enquiry(buyer, &answer.enquiry)?;
-        enquiry
-            .plants
-            .iter_mut()
-            .filter(|asked| asked.plant == answer.plant)
-            .for_each(|asked| asked.stage = EnquiryStage::Booked);
+        for asked in enquiry.plants.iter_mut().filter(|asked| booked.plants().contains(&&asked.plant)) {
+            asked.stage = EnquiryStage::Booked;
+        }
+
+        self.start_lead_times(&enquiry.id, &booked, &order);
         self.close_enquiry(Enquiry { booking: Some(id), ..enquiry });
         Ok(())
     }

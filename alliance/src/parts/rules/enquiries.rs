@@ -76,6 +76,12 @@ impl State {
             .collect()
     }
 
+    /// All buyers' open enquiries.
+    #[doc(hidden)]
+    pub fn open_enquiries(&self) -> impl Iterator<Item = &Arc<Enquiry>> {
+        self.parts.enquiries.values().filter(|enquiry| enquiry.is_open(self.now))
+    }
+
     /// The machines that have open time to come.
     pub(super) fn machines_with_time(&self) -> impl Iterator<Item = &Machine> {
         self.stations()
@@ -85,7 +91,8 @@ impl State {
     }
 
     /// The plants that can be asked about an order, each with its machines that take the workpiece. The route may be empty or
-    /// lack times. Since format 19, the blank may be left to the plant.
+    /// lack times. Since format 19, the blank may be left to the plant. Since format 20, a plant needs a machine for only one
+    /// operation, if others can do the rest.
     pub fn eligible_plants(&self, order: &Order) -> Result<BTreeMap<&PlantId, Vec<&Machine>>, Refusal> {
         let mut timed = order.clone();
         if timed.route.is_empty() {
@@ -108,14 +115,25 @@ impl State {
             plants.entry(&machine.plant).or_default().push(machine);
         }
         let holder = order.options.as_ref().and_then(|options| options.material_plant.as_ref());
+        let can_do = |machines: &[&Machine], operation: &Operation| {
+            machines.iter().any(|machine| eligible(order, operation, machine))
+        };
+
+        plants.retain(|plant, _| self.order_admits(order, plant));
+        let is_shared = order.route.len() > 1
+            && self.has(Feature::LeadTimes)
+            && order
+                .route
+                .iter()
+                .all(|operation| plants.values().any(|machines| can_do(machines, operation)));
+
         plants.retain(|plant, machines| {
             let can_make = match &order.route[..] {
                 [] => machines.iter().any(|machine| machine.class != MachineClass::Cmm),
-                route => route
-                    .iter()
-                    .all(|operation| machines.iter().any(|machine| eligible(order, operation, machine))),
+                route if is_shared => route.iter().any(|operation| can_do(machines, operation)),
+                route => route.iter().all(|operation| can_do(machines, operation)),
             };
-            can_make && self.order_admits(order, plant) && holder.is_none_or(|holder| holder == *plant)
+            can_make && holder.is_none_or(|holder| holder == *plant)
         });
         Ok(plants)
     }
@@ -154,7 +172,7 @@ impl State {
         });
         let options = options.filter(|options| *options != OrderOptions::default()).map(Arc::new);
         let by = plants.iter().map(|asked| self.answer_by(Some(&asked.plant))).fold(self.now, i64::max);
-        let enquiry = Enquiry {
+        let mut enquiry = Enquiry {
             id,
             buyer: buyer.clone(),
             order: Arc::new(Order { route: stated_route(&order), options, ..Order::clone(&order) }),
@@ -165,25 +183,26 @@ impl State {
             booking: None,
             next_timeout: by,
         };
-        for asked in &enquiry.plants {
-            let summary = msg!(
-                "event-enquiry-asked",
-                "{buyer} asks {plant} for a route and times for {pieces} pieces; answer by {by}",
-                buyer = self.company_name(&Account::Buyer(enquiry.buyer.clone())),
-                plant = self.plant_name(&asked.plant),
-                pieces = order.quantity,
-                by
-            );
-            self.alert_of_enquiry(
-                &enquiry,
-                &asked.plant,
-                &Account::Member(asked.member.clone()),
-                &summary,
-                "",
-            );
+
+        self.repeat_last_price(&mut enquiry)?;
+        for asked in enquiry.plants.iter().filter(|asked| asked.stage == EnquiryStage::Asked) {
+            self.alert_of_question(&enquiry, asked);
         }
         self.parts.put_enquiry(Arc::new(enquiry));
         Ok(())
+    }
+
+    /// Tells a plant that it is asked.
+    pub(super) fn alert_of_question(&mut self, enquiry: &Enquiry, asked: &AskedPlant) {
+        let summary = msg!(
+            "event-enquiry-asked",
+            "{buyer} asks {plant} for a route and times for {pieces} pieces; answer by {by}",
+            buyer = self.company_name(&Account::Buyer(enquiry.buyer.clone())),
+            plant = self.plant_name(&asked.plant),
+            pieces = enquiry.order.quantity,
+            by = enquiry.answer_by
+        );
+        self.alert_of_enquiry(enquiry, &asked.plant, &Account::Member(asked.member.clone()), &summary, "");
     }
 
     /// The refusal of an order that has no eligible plant.
@@ -217,13 +236,7 @@ impl State {
                 ));
             }
             let member = self.plant(plant)?.member.clone();
-            asked.push(AskedPlant {
-                plant: plant.clone(),
-                member,
-                stage: EnquiryStage::Asked,
-                order: None,
-                text: String::new(),
-            });
+            asked.push(AskedPlant::new(plant.clone(), member));
         }
         Ok(asked)
     }
@@ -300,6 +313,11 @@ impl State {
         enquiry.next_timeout = self.now + KEPT_S;
 
         for asked in enquiry.plants.iter().filter(|asked| asked.takes_part()) {
+            // Nobody has told a plant of an enquiry that its last price has answered.
+            if self.answer_terms(&enquiry.id, &asked.plant).is_some_and(|terms| terms.is_repeat) {
+                continue;
+            }
+
             let summary = msg!(
                 "event-enquiry-closed",
                 "The enquiry was closed without an order for {plant}",
@@ -330,6 +348,10 @@ impl State {
 
             if enquiry.is_open(self.now) {
                 for plant in end_answering(&mut enquiry) {
+                    if self.open_question(&enquiry.id, &plant).is_some_and(|it| !it.is_from_buyer) {
+                        continue;
+                    }
+
                     let summary = msg!(
                         "event-enquiry-unanswered",
                         "{plant} did not answer your enquiry in time",
@@ -344,8 +366,9 @@ impl State {
                     );
                 }
 
-                let next_timeout = expiry.filter(|at| *at > self.now).unwrap_or(enquiry.valid_until());
-                self.parts.put_enquiry(Arc::new(Enquiry { next_timeout, ..enquiry }));
+                enquiry.next_timeout = expiry.filter(|at| *at > self.now).unwrap_or(enquiry.valid_until());
+                self.ask_about_open_steps(&mut enquiry);
+                self.parts.put_enquiry(Arc::new(enquiry));
             } else if !enquiry.is_closed {
                 self.close_enquiry(enquiry);
             } else if enquiry.booking.is_some_and(|id| self.lots(&id).iter().any(|lot| lot.is_open())) {
@@ -353,6 +376,8 @@ impl State {
             } else {
                 self.parts.purge_enquiry(&enquiry);
                 self.forget_offered_prices(&enquiry.id);
+                self.answers.terms.take(&enquiry.id);
+                self.answers.conversations.take(&enquiry.id);
             }
         }
     }

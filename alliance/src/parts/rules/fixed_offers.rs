@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::orders::agreement::OfferTerms;
+use crate::orders::options::BookedAnswer;
 use crate::shopfloor::totals::DAY_S;
 
 /// How long a plant can correct or withdraw a fixed price, seconds.
@@ -12,7 +13,10 @@ const VALID_DAYS_MAX: i64 = 14;
 pub(super) struct FirmOffer {
     order: Arc<Order>,
     fen: i64,
+    material_days: u32,
+    /// 0 if it states none.
     lead_days: u32,
+    open_steps: Vec<u32>,
     valid_until: i64,
 }
 
@@ -21,7 +25,10 @@ impl FirmOffer {
     fn honours(&self, earlier: &FirmOffer) -> bool {
         self.order == earlier.order
             && self.fen <= earlier.fen
+            && self.material_days <= earlier.material_days
             && self.lead_days <= earlier.lead_days
+            && (self.lead_days > 0) == (earlier.lead_days > 0)
+            && self.open_steps == earlier.open_steps
             && self.valid_until >= earlier.valid_until
     }
 }
@@ -35,9 +42,14 @@ impl State {
 
     pub(crate) fn goes_elsewhere(&self, order: &Order, plant: &PlantId) -> bool {
         let address = |order: &Order| order.details.as_ref().map(|it| it.delivery_address.trim().to_owned());
-        let answer = order
-            .booked_answer()
-            .filter(|it| it.plant == *plant && self.offer_terms(&it.enquiry, plant).is_some());
+        let last = order.route.len().saturating_sub(1) as u32;
+        let delivers = |answer: &&BookedAnswer| match self.open_steps_of(&answer.enquiry, plant) {
+            [] => answer.plant == *plant,
+            open => !open.contains(&last),
+        };
+
+        let answer = order.booked_answer().filter(delivers);
+        let answer = answer.filter(|it| self.offer_terms(&it.enquiry, plant).is_some());
         let enquiry = answer.and_then(|answer| self.enquiry(&answer.enquiry));
 
         order.supplies().delivery && enquiry.is_some_and(|it| address(&it.order) != address(order))
@@ -52,8 +64,8 @@ impl State {
         priced: &Priced,
     ) -> Result<(), Refusal> {
         within("valid_days", priced.valid_days.into(), 0, VALID_DAYS_MAX)?;
-        let prices =
-            divided(order, &Vec::from_iter(0..order.route.len() as u32), plant, priced.fen_per_piece)?;
+        let own_steps = self.own_steps(&enquiry.id, order, plant);
+        let prices = divided(order, &own_steps, plant, priced.fen_per_piece)?;
 
         let earlier = self.offer_terms(&enquiry.id, plant).filter(|terms| self.now < terms.valid_until);
         let mut terms = OfferTerms {
@@ -86,7 +98,9 @@ impl State {
         Some(FirmOffer {
             order: order.clone(),
             fen,
-            lead_days: terms.rates.materials.iter().map(|rate| rate.lead_days).sum(),
+            material_days: terms.rates.materials.iter().map(|rate| rate.lead_days).sum(),
+            lead_days: self.answer_terms(enquiry, plant).map_or(0, |stated| stated.lead_days),
+            open_steps: self.open_steps_of(enquiry, plant).to_vec(),
             valid_until: terms.valid_until,
         })
     }

@@ -5,7 +5,7 @@ use crate::orders::booking::{Booking, Status};
 use crate::orders::details::Details;
 use crate::orders::options::{MaterialSupply, OrderOptions};
 use crate::orders::order::ROUTE_MAX;
-use crate::parts::library::key;
+use crate::parts::library::{Key, key};
 use std::collections::BTreeSet;
 
 /// Most parts of one buyer, and of the alliance.
@@ -129,8 +129,13 @@ impl State {
         buyer: &PrincipalId,
         PartName { number, revision }: &PartName,
     ) -> Result<(), Refusal> {
-        let removed = self.parts.take_part(&key(buyer, (number.as_str(), revision.as_str())));
+        let removed = self.drop_part(&key(buyer, (number.as_str(), revision.as_str())));
         removed.map(drop).ok_or_else(|| Refusal::unknown("part", format!("{number} {revision}").trim()))
+    }
+
+    fn drop_part(&mut self, key: &Key) -> Option<Arc<Part>> {
+        self.answers.last_prices.take(key);
+        self.parts.take_part(key)
     }
 
     /// In a full library, drops the unsaved part that was ordered longest ago. Returns whether there is room.
@@ -140,7 +145,7 @@ impl State {
         }
         let first = (buyer.clone(), BookingId::numbered(0), key(buyer, ("", "")));
         let oldest = self.parts.unsaved.range(first..).next().filter(|oldest| oldest.0 == *buyer).cloned();
-        oldest.is_some_and(|(_, _, key)| self.parts.take_part(&key).is_some())
+        oldest.is_some_and(|(_, _, key)| self.drop_part(&key).is_some())
     }
 
     pub(super) fn update_library(&mut self) {
@@ -218,7 +223,7 @@ impl State {
             && part.lots.is_empty()
             && self.part_revisions(&lot.buyer, name.0).nth(1).is_some()
         {
-            self.parts.take_part(&part.key());
+            self.drop_part(&part.key());
         }
     }
 

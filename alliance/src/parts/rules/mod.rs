@@ -3,7 +3,15 @@
 mod answers;
 mod enquiries;
 mod fixed_offers;
+mod lead_times;
 mod library;
+mod messages;
+mod open_steps;
+mod repeats;
+mod whole_answers;
+
+pub use lead_times::{LEAD_DAYS_MAX, nearby_quantities};
+pub use whole_answers::WholeAnswer;
 
 use crate::base::features::Feature;
 use crate::base::id::{BookingId, PlantId, PrincipalId};
@@ -14,7 +22,9 @@ use crate::fulfilment::{Act, Action, Fulfil};
 use crate::orders::agreement::{Priced, divided, not_fixable};
 use crate::orders::details::Drawing;
 use crate::orders::order::{Operation, Order};
-use crate::parts::*;
+use crate::parts::commands::{NewEnquiry, PartCommand, PartName, PlantAnswer};
+use crate::parts::enquiry::{AskedPlant, Enquiry, EnquiryStage, PLANTS_MAX};
+use crate::parts::library::{MadeLot, Part, part_key};
 use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
@@ -24,6 +34,11 @@ impl Priced {
     pub fn counter(&self) -> Option<&Act> {
         let Command::Fulfil(command) = &self.command else { return None };
         if let Fulfil::Act(act, _) = &**command { Some(act) } else { None }
+    }
+
+    /// Whether it states only a lead time.
+    fn is_by_use(&self) -> bool {
+        self.fen_per_piece == 0 && self.lead_days > 0
     }
 
     /// Its answer, if it is one.
@@ -54,7 +69,7 @@ impl State {
             (Some(act), _) if act.action == Action::Counter => {
                 self.act(caller, act, &Default::default(), Some(priced.fen_per_piece))?
             }
-            (_, Some(answer)) if self.prices_by_lines() => {
+            (_, Some(answer)) if self.prices_by_lines() || priced.is_by_use() => {
                 self.answer_enquiry(caller, answer.clone(), Some(priced))?
             }
             _ => return Err(not_fixable(priced.fen_per_piece)),
@@ -64,10 +79,15 @@ impl State {
 
     /// Brings enquiries and libraries up to date after an entry. Bookings above `known` are new.
     pub(crate) fn reconcile_parts(&mut self, known: u64) -> Result<(), Refusal> {
-        if self.bookings_given > known {
-            self.book_answer(BookingId::numbered(self.bookings_given))?;
+        let new = (self.bookings_given > known).then(|| BookingId::numbered(self.bookings_given));
+        if let Some(id) = new {
+            self.book_answer(id)?;
         }
+
         self.update_library();
+        if let Some(id) = new {
+            self.record_last_price(id);
+        }
         Ok(())
     }
 
@@ -81,6 +101,15 @@ impl State {
 
 fn drawings(order: &Order) -> &[Drawing] {
     order.details.as_ref().map_or(&[][..], |details| &details.drawings[..])
+}
+
+fn is_timed(operation: &Operation) -> bool {
+    operation.piece_ms() > 0 || operation.run_s_per_lot > 0
+}
+
+/// The one-off cost of the answer that an order books.
+fn one_off_fen(order: &Order) -> i64 {
+    order.booked_answer().map_or(0, |answer| answer.one_off_fen)
 }
 
 /// An order's route without the time for first-article approval.

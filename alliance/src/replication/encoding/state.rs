@@ -32,7 +32,7 @@ encode! {
     with |sink,
         holidays, vat, slots, overtime, risks, supplies, reminders, agreements, reports, indications,
         format, format_since, restorations, sessions_given, catalogue, capacity, orders, schedule, shopfloor, ledger, people,
-        access, fulfilment, outcomes, parts, learning, documents, notifications, idempotency, own, feeds,
+        access, fulfilment, outcomes, parts, learning, documents, notifications, idempotency, own, feeds, answers,
     | {
         let capacity::tables::Stored { members, plants, offers, calendars } = capacity.stored();
         let capacity::holidays::Stored { holidays } = holidays.stored();
@@ -54,6 +54,7 @@ encode! {
         let fulfilment::StoredOutcomes { records, policy: policy_extension } = outcomes.stored();
         let fulfilment::feed::Stored { feeds, items: feed_items } = feeds.stored();
         let parts::Stored { library, enquiries } = parts.stored();
+        let parts::terms::Stored { terms: answer_terms, conversations, last_prices } = answers.stored();
         let learning::Stored { series, promises, days, plans, refused, hours, cursor } = learning.stored();
         let notifications::Stored { notifications, cursors, warnings } = notifications.stored();
         let own::Stored { books, plans: own_plans, staged } = own.stored();
@@ -75,6 +76,7 @@ encode! {
             221: fixed, 222: offered,
             230: counts, 231: pending_counts, 232: refused_reports, 233: aftermath, 234: step_times,
             280: feeds, 281: feed_items, 310: indicated_parts, 311: price_factor,
+            320: answer_terms, 321: conversations, 322: last_prices,
             // A ledger begins with a record.
             70: ledger => [&ledger.head()],
             80: join_tickets, 81: notifications, 82: cursors, 83: warnings, 90: documents,

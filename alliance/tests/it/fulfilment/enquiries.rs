@@ -194,7 +194,7 @@ fn answer_for(shop: &mut Shop, enquiry: &str, plant: &str, valid_days: u32) {
         text: String::new(),
     };
     let command = Command::Parts(PartCommand::Answer(answer).into());
-    let priced = Priced { command, fen_per_piece: 500, rates: Default::default(), valid_days };
+    let priced = Priced { valid_days, ..Priced::new(command, 500) };
     shop.run(plant, Command::carrying(Extension::Priced(priced.into()))).unwrap();
 }
 

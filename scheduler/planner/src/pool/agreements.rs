@@ -31,7 +31,7 @@ impl Pool {
             }
         }
         if let Some(options) = &order.options {
-            if let Some(plant) = state.answering_plant(order) {
+            if let Some(plant) = &state.answering_plant_of(order, k) {
                 modes.retain(|mode| self.plant_of_mode(mode) == plant);
                 if modes.is_empty() {
                     let message = msg!(

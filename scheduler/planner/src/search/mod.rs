@@ -59,7 +59,8 @@ impl Found {
 
 /// The options that meet a request, or why there is none.
 pub(crate) fn plan(state: View<'_>, pool: &Pool, request: &PlacementRequest<'_>) -> Result<Found, Refusal> {
-    let mut search = Search::new(state, pool, request);
+    let request = request.within_lead_time(state);
+    let mut search = Search::new(state, pool, &request);
 
     search.place_as_one_lot()?;
     if search.is_ordinary {
@@ -78,7 +79,8 @@ pub(crate) fn fast_path(
     pool: &Pool,
     request: &PlacementRequest<'_>,
 ) -> Result<Option<Found>, Refusal> {
-    let mut search = Search::new(state, pool, request);
+    let request = request.within_lead_time(state);
+    let mut search = Search::new(state, pool, &request);
 
     search.place_as_one_lot()?;
     if !search.is_ordinary || search.may_be_faster {
@@ -110,7 +112,8 @@ pub(crate) fn in_sub_lots(
     pool: &Pool,
     request: &PlacementRequest<'_>,
 ) -> Option<PlacementOption> {
-    let mut search = Search::new(state, pool, request);
+    let request = request.within_lead_time(state);
+    let mut search = Search::new(state, pool, &request);
     search.try_strategy(Kind { splits: true, ..Kind::default() });
 
     search.admitted().into_iter().next()

@@ -120,6 +120,12 @@ impl<'a> PlacementRequest<'a> {
         }
     }
 
+    /// Nothing is gained by finishing before a plant's stated lead time ends, so nothing is paid for it.
+    pub(super) fn within_lead_time(&self, state: View<'_>) -> Self {
+        let earliest = state.earliest_promise(self.order).filter(|_| !self.is_rescue());
+        PlacementRequest { wanted_by: earliest.map_or(self.wanted_by, |at| at.max(self.wanted_by)), ..*self }
+    }
+
     /// The latest completion that is accepted. Displaced work must be placed, however late.
     pub(super) fn limit(&self) -> Option<i64> {
         [self.order.deadline, self.terms.promised_by]

@@ -3,17 +3,17 @@
 use super::capacity::sees_plant;
 use super::quotations::purchase::Purchase;
 use super::quotations::stored::PURCHASE_PREFIX;
+use super::{answer_drafts, answer_times};
 use crate::wire::{Mapped as _, booking as wire, narrow};
 use millpool_alliance::details::Drawing;
 use millpool_alliance::encoding::checksum;
 use millpool_alliance::ledger::Account;
-use millpool_alliance::parts::{AskedPlant, Enquiry, EnquiryStage};
+use millpool_alliance::parts::{AskedPlant, Enquiry, EnquiryStage, WholeAnswer};
 use millpool_alliance::people::Duties;
 use millpool_alliance::program::Sha256;
 use millpool_alliance::registry::Role;
 use millpool_alliance::{Caller, Order, PlantId, PrincipalId, Refusal, State};
 use millpool_proto::v1;
-use std::collections::BTreeSet;
 
 /// An enquiry's id starts with this, and no booking's does.
 pub(super) const ID_PREFIX: char = 'q';
@@ -22,11 +22,11 @@ const LIBRARY: &str = "parts";
 
 /// An enquiry as its buyer or an asked member sees it. Operators see only their own.
 pub(super) struct View<'a> {
-    state: &'a State,
+    pub(super) state: &'a State,
     pub(super) enquiry: &'a Enquiry,
-    is_buyer: bool,
+    pub(super) is_buyer: bool,
     /// Those that the caller sees.
-    plants: Vec<&'a AskedPlant>,
+    pub(super) plants: Vec<&'a AskedPlant>,
 }
 
 fn buys(caller: &Caller) -> bool {
@@ -44,6 +44,11 @@ impl<'a> View<'a> {
         let plants: Vec<&AskedPlant> =
             enquiry.plants.iter().filter(|asked| is_buyer || is_own(asked)).collect();
         (!plants.is_empty()).then_some(View { state, enquiry, is_buyer, plants })
+    }
+
+    /// As its buyer sees it.
+    pub(super) fn of_buyer(state: &'a State, enquiry: &'a Enquiry) -> Self {
+        View { state, enquiry, is_buyer: true, plants: enquiry.plants.iter().collect() }
     }
 
     pub(super) fn of(state: &'a State, caller: &Caller, id: &str) -> Result<Self, Refusal> {
@@ -71,39 +76,39 @@ impl<'a> View<'a> {
         self.is_buyer || self.plants.iter().any(|asked| self.may_answer(asked))
     }
 
-    fn answers(&self) -> usize {
-        self.plants
-            .iter()
-            .filter(|asked| {
-                asked.stage == EnquiryStage::Answered && self.state.now() < self.valid_until(asked)
-            })
-            .count()
+    /// The answers that the buyer can book, or that a plant has given.
+    pub(super) fn answers(&self) -> usize {
+        let is_valid = |asked: &AskedPlant| {
+            asked.stage == EnquiryStage::Answered && self.state.now() < self.valid_until(asked)
+        };
+        let counts =
+            |asked: &&&AskedPlant| is_valid(asked) && (!self.is_buyer || self.whole(asked).is_some());
+
+        self.plants.iter().filter(counts).count()
     }
 
-    fn valid_until(&self, asked: &AskedPlant) -> i64 {
+    pub(super) fn valid_until(&self, asked: &AskedPlant) -> i64 {
         asked.order.as_ref().map_or(0, |_| self.state.answer_valid_until(self.enquiry, &asked.plant))
     }
 
-    /// When the last answer expires.
-    fn choose_by(&self) -> i64 {
-        let ends = self.plants.iter().map(|asked| self.valid_until(asked));
-        ends.filter(|until| *until > self.state.now()).max().unwrap_or(self.enquiry.valid_until())
+    /// For the buyer: the best whole answer that begins at a plant.
+    fn whole(&self, asked: &AskedPlant) -> Option<WholeAnswer> {
+        self.is_buyer.then(|| self.state.whole_answers(self.enquiry, asked).into_iter().next())?
     }
 
-    /// Whether an answer can be booked, or may still come.
-    fn is_live(&self) -> bool {
-        self.answers() > 0 || self.awaits_plant()
+    /// Whether the other side waits for the caller's reply.
+    pub(super) fn has_question(&self) -> bool {
+        self.plants.iter().any(|asked| match self.is_buyer {
+            true => self.state.awaits_buyers_reply(self.enquiry, asked),
+            false => {
+                let question = self.state.open_question(&self.enquiry.id, &asked.plant);
+                question.is_some_and(|it| it.is_from_buyer) && asked.takes_part() && self.is_open()
+            }
+        })
     }
 
-    fn has_expired(&self) -> bool {
-        !self.is_live() && self.plants.iter().any(|asked| asked.stage == EnquiryStage::Answered)
-    }
-
-    /// The row of a purchase and the quantity that it is for.
-    fn question(&self) -> Option<(&'a str, i64)> {
-        let order = &self.enquiry.order;
-        let line = order.details.as_ref()?.line.as_str();
-        (millpool_proto::own_line(line) != line).then_some((line, order.quantity))
+    fn is_open(&self) -> bool {
+        self.enquiry.is_open(self.state.now())
     }
 
     /// A purchase's number can change between two enquiries, but its id cannot.
@@ -118,19 +123,24 @@ impl<'a> View<'a> {
         if name.is_empty() { id.clone() } else { format!("g{:016x}", checksum(&(buyer, &name))) }
     }
 
-    fn awaits_plant(&self) -> bool {
-        self.plants.iter().any(|asked| asked.stage == EnquiryStage::Asked && self.may_answer(asked))
+    pub(super) fn awaits_plant(&self) -> bool {
+        self.plants.iter().any(|asked| {
+            asked.stage == EnquiryStage::Asked
+                && self.may_answer(asked)
+                && !self.state.awaits_buyers_reply(self.enquiry, asked)
+        })
     }
 
     /// A buyer that has got no answer must ask other plants, or close the enquiry.
-    fn is_own_turn(&self) -> bool {
-        match self.is_buyer {
-            true => self.enquiry.is_open(self.state.now()) && (self.answers() > 0 || !self.awaits_plant()),
-            false => self.awaits_plant(),
-        }
+    pub(super) fn is_own_turn(&self) -> bool {
+        self.has_question()
+            || match self.is_buyer {
+                true => self.is_open() && (self.answers() > 0 || !self.awaits_plant()),
+                false => self.awaits_plant(),
+            }
     }
 
-    fn order(&self, order: &Order) -> v1::Order {
+    pub(super) fn order(&self, order: &Order) -> v1::Order {
         let mut shown = wire::order(order);
         if self.is_buyer {
             return shown;
@@ -149,40 +159,101 @@ impl<'a> View<'a> {
     }
 
     fn plant(&self, asked: &AskedPlant, with_answers: bool) -> v1::AskedPlant {
-        let one_off_fen = asked
-            .order
-            .as_ref()
-            .and_then(|order| order.booked_answer())
-            .map_or(0, |answer| answer.one_off_fen);
-        let order = asked.order.as_deref().filter(|_| with_answers);
-        let lowest = order.and_then(|order| self.state.lowest_price_at(order, &asked.plant).ok());
-        let piece_fen = |order: &Order| {
-            (0..order.route.len())
-                .filter_map(|k| self.state.offered_fen_per_piece(order, k, &asked.plant))
-                .sum()
-        };
-        let terms = asked.order.as_ref().and(self.state.offer_terms(&self.enquiry.id, &asked.plant));
-        let last_supplies =
-            order.and_then(|order| self.state.listed_supplies(order, order.route.len() - 1, &asked.plant));
-        let vat_rate = self.state.member_vat_rate(&asked.member, self.state.open_month());
+        let (state, enquiry, plant) = (self.state, self.enquiry, &asked.plant);
+        let offer = asked.order.as_ref().and(state.offer_terms(&enquiry.id, plant));
+        let terms = asked.order.as_ref().and(state.answer_terms(&enquiry.id, plant));
+        let quantities = asked.order.as_ref().map_or(0..=0, |_| state.answered_quantities(enquiry, plant));
+        let may_draft = with_answers && !self.is_buyer && self.may_answer(asked);
+
+        let messages = state.enquiry_messages(&enquiry.id, plant).map(|message| v1::EnquiryMessage {
+            is_from_buyer: message.is_from_buyer,
+            text: message.text.clone(),
+            sent_at_s: message.sent_at,
+        });
 
         v1::AskedPlant {
-            delivery_fen: lowest.and(last_supplies).map_or(0, |supplies| supplies.delivery_fen),
-            lacks_vat_rate: !self.is_buyer && vat_rate.is_none(),
-            valid_until_s: self.valid_until(asked),
-            firm_from_s: terms.map_or(0, |terms| terms.firm_from),
-            prices: terms.filter(|_| !self.is_buyer).map(|terms| terms.rates.wire()),
-            unlisted: unlisted(self.state, &self.enquiry.order, &asked.plant),
-            fen_per_piece: asked.order.as_deref().map_or(0, piece_fen),
-            plant_id: asked.plant.to_string(),
-            plant_name: self.state.plant_name(&asked.plant),
+            plant_id: plant.to_string(),
+            plant_name: state.plant_name(plant),
             stage: asked.stage.wire(),
-            order: order.map(|order| self.order(order)),
-            one_off_fen,
-            estimate_fen: lowest.map_or(0, |(fen, _)| fen + one_off_fen),
-            estimate_s: lowest.map_or(0, |(_, seconds)| seconds),
             text: asked.text.clone(),
             may_answer: self.may_answer(asked),
+            lacks_vat_rate: !self.is_buyer
+                && state.member_vat_rate(&asked.member, state.open_month()).is_none(),
+            valid_until_s: self.valid_until(asked),
+            firm_from_s: offer.map_or(0, |offer| offer.firm_from),
+            prices: offer.filter(|_| !self.is_buyer).map(|offer| offer.rates.wire()),
+            unlisted: unlisted(state, &enquiry.order, plant),
+            lead_days: terms.map_or(0, |terms| terms.lead_days),
+            open_steps: terms.map_or_else(Vec::new, |terms| terms.open_steps.clone()),
+            is_repeat: terms.is_some_and(|terms| terms.is_repeat),
+            awaited_class_ids: awaited_classes(state, enquiry, asked),
+            quantity_min: narrow(*quantities.start()),
+            quantity_max: narrow(*quantities.end()),
+            messages: if with_answers { messages.collect() } else { Vec::new() },
+            draft: may_draft.then(|| answer_drafts::draft(state, enquiry, plant)),
+            ..self.priced_answer(asked, with_answers)
+        }
+    }
+
+    /// An answer's order and amounts: for the buyer those of the whole answer, and for a plant its own.
+    fn priced_answer(&self, asked: &AskedPlant, with_answers: bool) -> v1::AskedPlant {
+        let whole = self.whole(asked);
+        let Some(order) = whole.as_ref().map(|whole| &whole.order).or(asked.order.as_ref()) else {
+            return v1::AskedPlant::default();
+        };
+        let plants = whole.as_ref().map_or_else(|| vec![&asked.plant], WholeAnswer::plants);
+
+        let mut shown = v1::AskedPlant {
+            one_off_fen: order.booked_answer().map_or(0, |answer| answer.one_off_fen),
+            fen_per_piece: plants
+                .iter()
+                .map(|plant| self.state.answered_fen_per_piece(&self.enquiry.id, plant))
+                .sum(),
+            whole: whole.as_ref().map(|whole| self.whole_terms(whole)),
+            ..Default::default()
+        };
+        if !with_answers || self.is_buyer && whole.is_none() {
+            return shown;
+        }
+
+        let lowest: Result<Vec<_>, _> =
+            plants.iter().map(|plant| self.state.lowest_price_at(order, plant)).collect();
+        if let Ok(lowest) = lowest {
+            shown.estimate_fen = shown.one_off_fen + lowest.iter().map(|(fen, _)| fen).sum::<i64>();
+            shown.estimate_s = lowest.iter().map(|(_, seconds)| seconds).sum();
+            shown.delivery_fen = plants.iter().filter_map(|plant| self.delivery_fen(order, plant)).sum();
+        }
+
+        shown.order = Some(match &whole {
+            Some(whole) => answer_times::buyers_order(self.state, self.enquiry, whole),
+            None => self.order(order),
+        });
+        if whole.is_some_and(|whole| answer_times::keeps_minutes(self.state, self.enquiry, &whole)) {
+            shown.estimate_s = 0;
+        }
+        shown
+    }
+
+    /// None for a plant that leaves the last operation to another.
+    fn delivery_fen(&self, order: &Order, plant: &PlantId) -> Option<i64> {
+        let last = order.route.len() - 1;
+        let delivers = !self.state.open_steps_of(&self.enquiry.id, plant).contains(&(last as u32));
+
+        Some(self.state.listed_supplies(order, last, plant).filter(|_| delivers)?.delivery_fen)
+    }
+
+    fn whole_terms(&self, whole: &WholeAnswer) -> v1::WholeAnswer {
+        let (state, enquiry) = (self.state, self.enquiry);
+        let quantities = state.whole_quantities(enquiry, whole);
+
+        v1::WholeAnswer {
+            plant_ids: whole.plants().into_iter().map(PlantId::to_string).collect(),
+            plant_names: whole.plants().into_iter().map(|plant| state.plant_name(plant)).collect(),
+            lead_days: state.whole_lead_days(enquiry, whole),
+            valid_until_s: state.whole_valid_until(enquiry, whole),
+            quantity_min: narrow(*quantities.start()),
+            quantity_max: narrow(*quantities.end()),
+            is_fixed: is_fixed(state, enquiry, whole),
         }
     }
 
@@ -204,57 +275,29 @@ impl<'a> View<'a> {
             is_your_turn: self.is_own_turn(),
         }
     }
+}
 
-    fn todo(mut self, plant: Option<&PlantId>) -> Option<v1::EnquiryTodo> {
-        let (enquiry, is_buyer) = (self.enquiry, self.is_buyer);
-        self.plants.retain(|asked| {
-            (is_buyer || asked.takes_part()) && plant.is_none_or(|plant| *plant == asked.plant)
-        });
-        let is_choosing = is_buyer == self.is_own_turn();
-        let has_expired = self.has_expired();
+/// Whether every operation of an answer has a fixed price.
+pub(super) fn is_fixed(state: &State, enquiry: &Enquiry, whole: &WholeAnswer) -> bool {
+    whole
+        .makers
+        .iter()
+        .all(|maker| maker.as_ref().is_some_and(|plant| state.offer_terms(&enquiry.id, plant).is_some()))
+}
 
-        (!self.plants.is_empty() && (is_buyer || !has_expired)).then(|| v1::EnquiryTodo {
-            has_expired,
-            enquiry_id: enquiry.id.clone(),
-            group_id: self.group_id(),
-            is_waiting: !self.is_own_turn(),
-            due_s: if is_choosing { self.choose_by() } else { enquiry.answer_by },
-            part: enquiry.order.part_name().0.to_owned(),
-            material: enquiry.order.material.clone(),
-            quantity: narrow(enquiry.order.quantity),
-            answers: self.answers() as u32,
-            buyer_name: if is_buyer {
-                String::new()
-            } else {
-                self.state.company_name(&Account::Buyer(enquiry.buyer.clone()))
-            },
-            title: {
-                let order = self.order(&enquiry.order);
-                let files =
-                    order.details.into_iter().flat_map(|details| details.drawings).map(|file| file.name);
-                [order.reference].into_iter().chain(files).find(|name| !name.is_empty()).unwrap_or_default()
-            },
-        })
-    }
+/// The classes of the steps that keep a plant's answer from being booked.
+pub(super) fn awaited_classes(state: &State, enquiry: &Enquiry, asked: &AskedPlant) -> Vec<String> {
+    let steps = state.awaited_steps(enquiry, asked).into_iter();
+    let classes = steps.filter_map(|k| Some(asked.order.as_ref()?.route[k as usize].class.name().to_owned()));
+
+    let mut classes: Vec<String> = classes.collect();
+    classes.dedup();
+    classes
 }
 
 /// What an order wants supplied and a plant has no price for; None if it lacks nothing.
 pub(super) fn unlisted(state: &State, order: &Order, plant: &PlantId) -> Option<v1::Supplies> {
     Some(state.unlisted_supplies(order, plant)).filter(|it| it.any()).wire()
-}
-
-/// The enquiries on the caller's to-do list: its own turn first, then by time.
-pub(super) fn todos(state: &State, caller: &Caller, plant: Option<&PlantId>) -> Vec<v1::EnquiryTodo> {
-    let mut open = View::all(state, caller);
-    open.retain(|view| view.enquiry.is_open(state.now()));
-
-    // A row that went to further plants needs nothing while one of its enquiries is live.
-    let live: BTreeSet<_> = open.iter().filter(|view| view.is_live()).filter_map(View::question).collect();
-    open.retain(|view| view.is_live() || view.question().is_none_or(|question| !live.contains(&question)));
-
-    let mut lines: Vec<_> = open.into_iter().filter_map(|view| view.todo(plant)).collect();
-    lines.sort_by_key(|line| (line.is_waiting, line.due_s));
-    lines
 }
 
 /// Whether a download's booking id names an enquiry, a purchase or the library.

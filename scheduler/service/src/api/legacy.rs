@@ -144,6 +144,11 @@ fn feature_of_format_20(rpc: &str, request: &[u8]) -> Option<&'static str> {
         path::SavePurchase => {
             v1::SavePurchaseRequest::decode(request).ok()?.unique_number.then_some("unique_number")
         }
+        path::AnswerEnquiry => {
+            let answer = v1::AnswerEnquiryRequest::decode(request).ok()?;
+            (answer.lead_days > 0 || !answer.open_steps.is_empty()).then_some("lead_days")
+        }
+        path::SendEnquiryMessage => Some("a message on an enquiry"),
         _ => None,
     }
 }

@@ -133,6 +133,7 @@ fn row(rpc: &str, field: &str, sibling: impl Fn(&str) -> u64) -> Option<Limit> {
         }
         (path::OpenEnquiry, "plant_ids") => list(1, parts::PLANTS_MAX),
         (path::AnswerEnquiry, "route") => list(1, ROUTE_MAX).within("order"),
+        (path::AnswerEnquiry, "open_steps") => list(0, ROUTE_MAX),
         (path::AnswerEnquiry, "route.certificates") => set(0, 32).within("order"),
 
         (_, "change.orders") => list(0, own::OPEN_ORDERS_MAX),

@@ -81,7 +81,9 @@ operations! {
         OpenEnquiry open_enquiry(OpenEnquiryRequest) -> OpenEnquiryResponse,
             [Buyer(Planner), Operator], leader(super::parts::enquiries::open);
         AnswerEnquiry answer_enquiry(AnswerEnquiryRequest) -> AnswerEnquiryResponse,
-            [Member(Planner)], leader(super::parts::enquiries::answer), at |r| Plant(&r.plant_id);
+            [Member(Planner)], leader(super::parts::answering::answer), at |r| Plant(&r.plant_id);
+        SendEnquiryMessage send_enquiry_message(SendEnquiryMessageRequest) -> SendEnquiryMessageResponse,
+            [Buyer(Planner), Member(Planner), Operator], leader(super::parts::enquiries::send_message), at |_| Seen;
         CloseEnquiry close_enquiry(CloseEnquiryRequest) -> CloseEnquiryResponse,
             [Buyer(Planner), Operator], leader(super::parts::enquiries::close);
         GetEnquiry get_enquiry(GetEnquiryRequest) -> GetEnquiryResponse,

@@ -32,7 +32,14 @@ pub(super) fn read(core: &Core, order: Option<v1::Order>) -> Result<Order, Refus
 }
 
 /// [`read`] with the times that are expected of a buyer's work, on which the pause rules depend.
-fn read_for(core: &Core, buyer: Option<&Caller>, order: Option<v1::Order>) -> Result<Order, Refusal> {
+fn read_for(core: &Core, buyer: Option<&Caller>, mut order: Option<v1::Order>) -> Result<Order, Refusal> {
+    if let Some(order) = order.as_mut().filter(|order| buyer.is_some() && order.options.is_some())
+        && let Some(route) =
+            core.consensus.with_view(|view| super::answer_times::answered_route(&view.state.0, order))
+    {
+        order.route = route;
+    }
+
     let automatic = Automatic::of(order.as_ref());
     let mut order = read_order(core, order)?;
     match buyer {

@@ -35,6 +35,9 @@ map! {
         fen_per_piece: own.fen_per_piece,
         rates: or_default::wire(&own.rates),
         valid_days: own.valid_days,
+        lead_days: own.lead_days,
+        open_steps: own.open_steps.clone(),
+        derived_steps: own.derived_steps.clone(),
     },
     |wire| read_priced(wire)
 }
@@ -52,6 +55,9 @@ fn read_priced(wire: pb::PricedCommand) -> Result<Priced, Refusal> {
         fen_per_piece: wire.fen_per_piece,
         rates: or_default::read(wire.rates)?,
         valid_days: wire.valid_days,
+        lead_days: wire.lead_days,
+        open_steps: wire.open_steps,
+        derived_steps: wire.derived_steps,
     })
 }
 

@@ -25,7 +25,7 @@ oneof! {
         PutHolidays, HolidayTables, PutVatProfile, VatTables, ExtendSlot, SlotTables,
         LendOvertime, ClaimOvertime, OvertimeTables, RiskTables,
         PutPrices, SupplyTables, SavePlant, MarkRead, ReminderTables, AgreementTables,
-        CountedReport, ReportTables, Priced, FeedTables, IndicationTables,
+        CountedReport, ReportTables, Priced, FeedTables, IndicationTables, EnquiryMessage, AnswerTables,
     }
 }
 

@@ -1,9 +1,11 @@
 //! Libraries and enquiries as messages.
 
 use super::Mapped;
+use super::convert::present;
 use super::stored_order::{answered_order, part_order};
 use millpool_alliance::Refusal;
 use millpool_alliance::fulfilment::BookedAnswer;
+use millpool_alliance::parts::terms::*;
 use millpool_alliance::parts::*;
 use millpool_proto::state::v1::{self as pb, part_command::Command};
 use millpool_proto::v1;
@@ -18,6 +20,14 @@ structs! {
     PartName => pb::PartName { number, revision }
     NewEnquiry => pb::NewEnquiry { id, order, plants }
     PlantAnswer => pb::PlantAnswer { enquiry, plant, work, one_off_fen, text }
+    AnswerImage => pb::AnswerImage { terms, conversations, last_prices }
+    EnquiryTerms => pb::EnquiryTerms { enquiry, answers }
+    AnswerTerms => pb::AnswerTerms { plant, lead_days, open_steps, derived_steps, quantity, is_repeat, ends_at }
+    Conversation => pb::EnquiryConversation { enquiry, messages }
+    EnquiryMessage => pb::SentEnquiryMessage { plant, is_from_buyer, awaits_reply, text, sent_at }
+    NewMessage => pb::NewEnquiryMessage { enquiry, plant, text }
+    LastPrice => pb::PartPrice { buyer, asked as part_order, answers, booking, booked_at, unit_price_fen }
+    KeptAnswer => pb::KeptAnswer { order as part_order, fen_per_piece, offer as present("last_price.offer"), terms, text }
 }
 
 variants! { EnquiryStage => v1::EnquiryStage { Asked, Answered, Declined, Unanswered, Booked } }

@@ -104,7 +104,19 @@ impl State {
     /// Whether a buyer has to fear for a lot's promise. With delivery, that is for the arrival.
     #[doc(hidden)]
     pub fn is_in_doubt(&self, lot: &Booking, now: i64) -> bool {
-        lot.is_in_doubt(now) || self.arrival_late_s(lot, now) > Some(0)
+        self.is_behind(lot, now) || self.arrival_late_s(lot, now) > Some(0)
+    }
+
+    /// Whether a lot's production is in doubt. A planned time may pass unused while its plant can
+    /// still keep the lead time that it stated.
+    pub(crate) fn is_behind(&self, lot: &Booking, now: i64) -> bool {
+        let allowed_until = || match is_running(lot) {
+            true => self.lead_time_end(lot, stage_of(lot)),
+            false => self.latest_start(lot, stage_of(lot)),
+        };
+        let is_excused = || !lot.at_risk() && !lot.is_overdue(now) && allowed_until() > Some(now);
+
+        lot.is_in_doubt(now) && !is_excused()
     }
 
     /// By how much a lot that is still awaited misses its promise, by the plan or the clock.

@@ -22,6 +22,7 @@ pub(crate) mod faults;
 mod inspection;
 mod invariants;
 mod journal;
+mod lead_times;
 mod legacy;
 mod losses;
 mod party_claims;

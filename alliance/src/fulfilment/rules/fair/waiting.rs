@@ -135,7 +135,10 @@ impl State {
             let leg = unsent?;
             return Some(match leg.arranged_by {
                 Arranger::Receiver => allow(buyer, WaitReason::Delivery, 0),
-                _ => allow(leg.from.keeper.clone(), WaitReason::Delivery, leg.send_by),
+                _ => {
+                    let stated = k.checked_sub(1).and_then(|last| self.lead_time_end_in(t, lot, last));
+                    allow(leg.from.keeper.clone(), WaitReason::Delivery, leg.send_by.max(stated.unwrap_or(0)))
+                }
             });
         }
         let job = t.job_of(lot.id, k);
@@ -145,7 +148,10 @@ impl State {
         let record = self.record_of(lot.id).lot(lot.id)?;
         Some(match unsent.filter(|leg| k > 0 || !leg.from.keeper.is_buyer() || self.must_send(t, lot)) {
             _ if job.first_article == Some(FirstArticle::Submitted) => allow(buyer, WaitReason::Answer, 0),
-            _ if is_running(lot) => allow(job.account(), WaitReason::Finish, record.finish_by),
+            _ if is_running(lot) => {
+                let stated = self.lead_time_end_in(t, lot, k).unwrap_or(0);
+                allow(job.account(), WaitReason::Finish, record.finish_by.max(stated))
+            }
             _ if job.counter.is_some() => allow(buyer, WaitReason::Answer, 0),
             _ if job.stage == JobStage::Offered => allow(job.account(), WaitReason::Answer, 0),
             // The plant does not start while a later step has no plant.
@@ -165,7 +171,8 @@ impl State {
                 let start = self.agreed_start(lot, k).unwrap_or(place.start);
                 let is_late = at > start + STAYS_S;
                 let until = if is_late { self.working_after(Some(&job.plant), at, restart_s) } else { start };
-                allow(job.account(), WaitReason::Start, until)
+                let stated = self.latest_start_in(t, lot, k).unwrap_or(0);
+                allow(job.account(), WaitReason::Start, until.max(stated))
             }
         })
     }
@@ -195,7 +202,11 @@ impl State {
             Some(_) => after(leg.ready_at, rules.material_transit_s),
             None => after(finished_before(lot, k).unwrap_or(leg.ready_at), rules.material_transit_s),
         };
-        planned.max(fair)
+
+        // A plant that has finished early need not send before its lead time ends.
+        let previous = k.checked_sub(1).filter(|_| leg.from.plant.is_some());
+        let stated = previous.and_then(|k| self.lead_time_end_in(t, lot, k)).unwrap_or(0);
+        planned.max(fair).max(stated)
     }
 
     /// When a transfer that has left counts as being at its receiver. Not signing for it gains the receiver no time.

@@ -93,6 +93,8 @@ const KINDS: &[(EventKind, &[&str])] = &[
         &[
             "event-enquiry-asked",
             "event-enquiry-answered",
+            "event-enquiry-answered-in-part",
+            "event-enquiry-message",
             "event-enquiry-declined",
             "event-enquiry-closed",
             "event-enquiry-unanswered",

@@ -49,7 +49,7 @@ pub(crate) async fn todos(
     lines.retain(|todo| plant.is_none() || todo.plant.is_none() || todo.plant == plant);
     let is_own_list = Account::of(&caller).unwrap_or(Account::Fee) == account;
     let enquiries = match is_own_list && core.require(Duties::PLANNER).is_ok() {
-        true => crate::api::enquiry_view::todos(&state, &caller, plant.as_ref()),
+        true => crate::api::enquiry_todos::todos(&state, &caller, plant.as_ref()),
         false => Vec::new(),
     };
     let enquiries_due = group_count(enquiries.iter().filter(|line| !line.is_waiting));
@@ -113,6 +113,10 @@ pub(crate) async fn todos(
         billing: if skipped == 0 { billing } else { Vec::new() },
         failing_channels: if skipped == 0 { channels } else { Vec::new() },
         enquiries: if skipped == 0 { enquiries } else { Vec::new() },
+        unanswered_enquiries: match skipped == 0 && account == Account::Fee {
+            true => crate::api::enquiry_todos::unanswered(&state),
+            false => Vec::new(),
+        },
     })
 }
 

@@ -4,9 +4,9 @@ use super::{command, counted_page};
 use crate::api::status::refused;
 use crate::api::{Core, key, order, path};
 use crate::wire::{Mapped as _, booking as wire, narrow};
-use millpool_alliance::parts::{Part, PartCommand, PartName, part_key};
+use millpool_alliance::parts::{Part, PartCommand, PartName, nearby_quantities, part_key};
 use millpool_alliance::refusal::text;
-use millpool_alliance::{Caller, Reason, Refusal, State};
+use millpool_alliance::{Caller, PrincipalId, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use std::mem::take;
@@ -45,7 +45,31 @@ fn shown(state: &State, part: &Arc<Part>) -> v1::LibraryPart {
         updated_at_s: part.updated_at,
         measured: measured.collect(),
         lots: part.lots.wire(),
+        last_price: last_price(state, &part.buyer, (number, revision)),
     }
+}
+
+/// The fixed price at which a buyer last booked a part.
+pub(in crate::api) fn last_price(
+    state: &State,
+    buyer: &PrincipalId,
+    name: (&str, &str),
+) -> Option<v1::LastPrice> {
+    let last = state.last_price(buyer, name)?;
+    let first = last.answers.first()?;
+    let quantity = first.terms.as_ref().map_or(first.order.quantity, |terms| terms.quantity);
+    let quantities = if first.terms.is_some() { nearby_quantities(quantity) } else { quantity..=quantity };
+
+    Some(v1::LastPrice {
+        plant_ids: last.plants().map(ToString::to_string).collect(),
+        plant_names: last.plants().map(|plant| state.plant_name(plant)).collect(),
+        unit_price_fen: last.unit_price_fen,
+        quantity: narrow(quantity),
+        quantity_min: narrow(*quantities.start()),
+        quantity_max: narrow(*quantities.end()),
+        valid_until_s: state.repeats_until(last).unwrap_or(0),
+        booked_at_s: last.booked_at,
+    })
 }
 
 fn check_name(number: &str, revision: &str) -> Result<(), Status> {

@@ -1,18 +1,29 @@
 //! `PartLibraryService` and `EnquiryService`.
 
+pub(super) mod answering;
 pub(super) mod enquiries;
 pub(super) mod library;
+mod suggestions;
 
 use super::booking::bad_token;
-use super::page_of;
+use super::enquiry_view::View;
 use super::status::refused;
-use millpool_alliance::Command;
+use super::{Core, page_of};
 use millpool_alliance::parts::PartCommand;
+use millpool_alliance::{Caller, Command, State};
 use millpool_proto::v1;
 use tonic::Status;
 
 fn command(change: PartCommand) -> Command {
     Command::Parts(Box::new(change))
+}
+
+fn current(core: &Core) -> State {
+    core.applied().as_of(core.clock.now_s())
+}
+
+fn shown(state: &State, caller: &Caller, id: &str) -> Result<Option<v1::Enquiry>, Status> {
+    Ok(Some(View::of(state, caller, id).map_err(|r| refused(&r))?.shown(true)))
 }
 
 /// A page whose token is the number of items before it.

@@ -12,7 +12,7 @@ use crate::planner::Failure;
 use crate::wire::Mapped;
 use millpool_alliance::command::Caller;
 use millpool_alliance::encoding::checksum;
-use millpool_alliance::parts::{NewEnquiry, PLANTS_MAX, PartCommand};
+use millpool_alliance::parts::{EnquiryStage, NewEnquiry, PLANTS_MAX, PartCommand};
 use millpool_alliance::registry::MachineClass;
 use millpool_alliance::{Command, Order, PlantId, Reason, Refusal, State};
 use millpool_messages::msg;
@@ -34,9 +34,10 @@ struct Question<'a> {
 /// What speaks against asking a plant, the weightiest first.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Doubts {
-    gave_no_answer: bool,
+    has_declined: bool,
     lacks_machine: bool,
     lacks_supplies: bool,
+    was_silent: bool,
 }
 
 pub(in crate::api) async fn ask(
@@ -127,16 +128,63 @@ fn coverage(questions: &[Question<'_>]) -> BTreeMap<String, usize> {
     counts
 }
 
-/// Whether a plant has a machine for a blank's shape. A round blank may be turned or milled.
+/// Whether a plant has a machine for each step, or else for the blank's shape. A round blank may also be milled.
 fn can_cut(order: &v1::Order, plant: &v1::EligiblePlant) -> bool {
     let has = |class: MachineClass| plant.class_ids.iter().any(|id| id == class.name());
-    let is_round = order.details.as_ref().is_some_and(|details| details.diameter_mm > 0);
-    let is_block = !is_round && order.size.is_some_and(|size| size.x_mm > 0);
+    let has_blank = order.size.is_some_and(|size| size.x_mm > 0);
+    let can_mill = has(MachineClass::Mill) || has(MachineClass::FiveAxis);
 
-    !order.route.is_empty()
-        || has(MachineClass::Mill)
-        || has(MachineClass::FiveAxis)
-        || (!is_block && has(MachineClass::Lathe))
+    match order.route.is_empty() {
+        true if has_blank => can_mill || plant.lacking_class_ids.is_empty(),
+        true => can_mill || has(MachineClass::Lathe),
+        false => plant.lacking_class_ids.is_empty(),
+    }
+}
+
+/// Answers each row without times by its part's last price, if that holds. No plant is troubled.
+pub(super) async fn repeat_last_prices(core: &Core, buyer: &Caller, id: &str) -> Result<(), Status> {
+    let state = rows::current(core);
+    let purchase = Purchase::load(&state, buyer, id)?;
+
+    for row in Row::all(&state, &purchase).iter().filter(|row| row.enquiries.is_empty() && !row.has_times()) {
+        let Some(order) = row.last_price().and_then(|_| asked_order(core, buyer, row).ok()) else { continue };
+        let plants = state.repeating_plants(&buyer.id, &order);
+
+        // A row that is refused is left for the buyer to ask about.
+        if !plants.is_empty() && open(core, buyer, new_enquiry(core, buyer, order, plants)).await?.is_none() {
+            for outdated in &row.outdated {
+                row_enquiries::close(core, buyer, outdated).await?;
+            }
+        }
+    }
+    Ok(())
+}
+
+fn asked_order(core: &Core, buyer: &Caller, row: &Row<'_>) -> Result<Order, Refusal> {
+    let mut asked = as_finished_part(row.order.clone());
+    asked.details.get_or_insert_default().line.clone_from(&row.key);
+    read_question(core, buyer, Some(asked))
+}
+
+fn new_enquiry(core: &Core, buyer: &Caller, order: Order, plants: Vec<PlantId>) -> NewEnquiry {
+    let order = Arc::new(order);
+    let hash = checksum(&(checksum(&(&buyer.id, &order)), core.consensus.revision()));
+
+    NewEnquiry { id: format!("{ID_PREFIX}{:08x}", hash >> 32), order, plants }
+}
+
+/// Returns the refusal, if any.
+async fn open(core: &Core, buyer: &Caller, enquiry: NewEnquiry) -> Result<Option<Refusal>, Status> {
+    if let Some(missing) = core.missing_drawing(&buyer.id, &enquiry.order).await? {
+        return Ok(Some(missing));
+    }
+
+    let command = Command::Parts(Box::new(PartCommand::Ask(enquiry)));
+    match core.planner.execute(buyer.clone(), None, command).await {
+        Ok(_) => Ok(None),
+        Err(Failure::Refused(refusal)) => Ok(Some(refusal)),
+        Err(other) => Err(failure(other)),
+    }
 }
 
 /// A buyer that leaves the material to the plant also gets the outside steps that the plant adds within the price.
@@ -158,16 +206,33 @@ impl Question<'_> {
             Ok(plants) => self.eligible = plants,
             Err(refusal) => self.refusal = Some(refusal),
         }
+
+        for plant in &mut self.eligible {
+            let stage = self.row.last_stage_of(&plant.plant_id);
+            plant.has_declined = stage == Some(EnquiryStage::Declined);
+            plant.was_silent = stage == Some(EnquiryStage::Unanswered);
+        }
     }
 
     fn doubts(&self, plant: &v1::EligiblePlant) -> Doubts {
-        let mut asked = self.row.enquiries.iter().flat_map(|enquiry| &enquiry.plants);
-
         Doubts {
-            gave_no_answer: asked.any(|it| it.plant.as_str() == plant.plant_id && !it.takes_part()),
+            has_declined: plant.has_declined,
             lacks_machine: !plant.has_made_part && !can_cut(&self.row.order, plant),
             lacks_supplies: !plant.has_made_part && plant.unlisted.is_some(),
+            was_silent: plant.was_silent,
         }
+    }
+
+    /// The plants of the part's last price, unless one of them cannot be asked or has not responded.
+    fn last_makers(&self) -> Option<Vec<String>> {
+        let makers = self.row.last_price()?.plant_ids;
+        let may_answer = |id: &String| {
+            self.eligible
+                .iter()
+                .any(|plant| plant.plant_id == *id && !plant.has_declined && !plant.was_silent)
+        };
+
+        (makers.len() <= PLANTS_MAX && makers.iter().all(may_answer)).then_some(makers)
     }
 
     /// The eligible plants with the fewest doubts.
@@ -180,6 +245,9 @@ impl Question<'_> {
     fn choose_plants(&self, coverage: &BTreeMap<String, usize>) -> Vec<String> {
         if !self.named.is_empty() {
             return self.named.clone();
+        }
+        if let Some(makers) = self.last_makers() {
+            return makers;
         }
 
         let earlier = self
@@ -212,14 +280,8 @@ impl Question<'_> {
         };
 
         for enquiry in enquiries {
-            if let Some(missing) = core.missing_drawing(&buyer.id, &enquiry.order).await? {
-                return Ok(Some(missing));
-            }
-            let command = Command::Parts(Box::new(PartCommand::Ask(enquiry)));
-            match core.planner.execute(buyer.clone(), None, command).await {
-                Ok(_) => {}
-                Err(Failure::Refused(refusal)) => return Ok(Some(refusal)),
-                Err(other) => return Err(failure(other)),
+            if let Some(refusal) = open(core, buyer, enquiry).await? {
+                return Ok(Some(refusal));
             }
         }
 
@@ -242,9 +304,7 @@ impl Question<'_> {
         plant_ids: &[String],
     ) -> Result<Vec<NewEnquiry>, Refusal> {
         let chosen: Vec<PlantId> = Mapped::read(plant_ids.to_vec())?;
-        let mut asked = as_finished_part(self.row.order.clone());
-        asked.details.get_or_insert_default().line.clone_from(&self.row.key);
-        let order = read_question(core, buyer, Some(asked))?;
+        let order = asked_order(core, buyer, self.row)?;
         order::check_contact(&order)?;
 
         let quantities = if self.named.is_empty() {
@@ -258,9 +318,8 @@ impl Question<'_> {
             let mut plants = chosen.clone();
             plants.retain(|plant| self.row.active_plants(quantity).all(|asked| asked.plant != *plant));
 
-            let order = Arc::new(Order { quantity: quantity.into(), ..order.clone() });
-            let hash = checksum(&(checksum(&(&buyer.id, &order)), core.consensus.revision()));
-            enquiries.push(NewEnquiry { id: format!("{ID_PREFIX}{:08x}", hash >> 32), order, plants });
+            let order = Order { quantity: quantity.into(), ..order.clone() };
+            enquiries.push(new_enquiry(core, buyer, order, plants));
         }
 
         enquiries.retain(|enquiry| !enquiry.plants.is_empty());

@@ -1,10 +1,14 @@
 //! How far a purchase's rows have come.
 
 use crate::api::Core;
-use crate::api::enquiry_view::View;
+use crate::api::answer_times::{buyers_order, is_timed};
+use crate::api::enquiry_view::{View, is_fixed};
+use crate::api::parts::library::last_price;
 use crate::api::quotations::line_key;
 use crate::api::quotations::purchase::{Purchase, has_status};
-use crate::api::quotations::row_enquiries::{self, counts_for, is_of, is_open_or_booked, with_answer};
+use crate::api::quotations::row_enquiries::{
+    self, counts_for, is_for_quantity, is_of, is_open_or_booked, with_answer,
+};
 use crate::wire::booking as wire;
 use millpool_alliance::booking::Status as BookingStatus;
 use millpool_alliance::command::Caller;
@@ -17,7 +21,8 @@ use tonic::Status;
 
 /// A row with its enquiries.
 pub(super) struct Row<'a> {
-    state: &'a State,
+    pub(super) state: &'a State,
+    buyer: &'a Caller,
     pub(super) saved: &'a v1::PurchaseRow,
     pub(super) order: v1::Order,
     /// The line of its enquiries.
@@ -33,6 +38,7 @@ pub(super) struct Row<'a> {
 /// An answer that can be booked.
 #[derive(Clone)]
 pub(super) struct Answer {
+    /// Its first plant.
     pub(super) plant: PlantId,
     /// With the row's present names, dates, contact and exclusions.
     pub(super) order: v1::Order,
@@ -48,11 +54,13 @@ impl<'a> Row<'a> {
         for saved in &purchase.content.rows {
             let own = all.iter().filter(|enquiry| is_of(enquiry, saved)).cloned();
             let (current, mut run_out): (Vec<_>, Vec<_>) = own.partition(|it| is_open_or_booked(state, it));
-            let (enquiries, outdated) = current.into_iter().partition(|enquiry| counts_for(enquiry, saved));
-            run_out.retain(|enquiry| enquiry.has_run_out(state.now()) && counts_for(enquiry, saved));
+            let (enquiries, outdated) =
+                current.into_iter().partition(|enquiry| counts_for(state, enquiry, saved));
+            run_out.retain(|enquiry| enquiry.has_run_out(state.now()) && counts_for(state, enquiry, saved));
 
             rows.push(Row {
                 state,
+                buyer: &purchase.owner,
                 saved,
                 order: saved.order.clone().unwrap_or_default(),
                 key: line_key::new(&purchase.content.id, saved.id).id,
@@ -65,60 +73,95 @@ impl<'a> Row<'a> {
     }
 
     pub(super) fn has_times(&self) -> bool {
-        let is_timed = |step: &v1::Operation| {
-            step.run_s_per_piece > 0 || step.run_ms_per_piece > 0 || step.run_s_per_lot > 0
-        };
         !self.order.route.is_empty() && self.order.route.iter().all(is_timed)
     }
 
-    /// Whether a plant can still answer, or has an answer that can be booked.
+    /// Whether a plant can still answer, or has an answer that can be booked or may yet be completed.
     pub(super) fn is_active(&self, enquiry: &Enquiry, asked: &AskedPlant) -> bool {
-        let now = self.state.now();
-        match asked.stage {
-            EnquiryStage::Answered => {
-                enquiry.is_open(now) && now < self.state.answer_valid_until(enquiry, &asked.plant)
-            }
-            _ => enquiry.may_answer(asked, now),
+        let is_awaited = |plant: &AskedPlant| {
+            plant.order.is_none()
+                && (enquiry.may_answer(plant, self.state.now())
+                    || self.state.awaits_buyers_reply(enquiry, plant))
+        };
+        if asked.stage != EnquiryStage::Answered {
+            return is_awaited(asked);
         }
+
+        self.state.answer_counts(enquiry, asked)
+            && (self.state.is_in_whole_answer(enquiry, asked) || enquiry.plants.iter().any(is_awaited))
     }
 
-    /// Those plants for one quantity.
+    /// Those plants for one quantity, with their enquiries. An enquiry about exactly that quantity comes first.
+    fn active(&self, quantity: u32) -> Vec<(&Enquiry, &AskedPlant)> {
+        let mut active = Vec::new();
+        for enquiry in &self.enquiries {
+            let plants =
+                enquiry.plants.iter().filter(|asked| is_for_quantity(self.state, enquiry, asked, quantity));
+            active.extend(
+                plants.filter(|asked| self.is_active(enquiry, asked)).map(|asked| (&**enquiry, asked)),
+            );
+        }
+
+        active.sort_by_key(|(enquiry, _)| (enquiry.order.quantity - i64::from(quantity)).abs());
+        active
+    }
+
     pub(super) fn active_plants(&self, quantity: u32) -> impl Iterator<Item = &AskedPlant> {
-        self.enquiries
-            .iter()
-            .filter(move |enquiry| enquiry.order.quantity == i64::from(quantity))
-            .flat_map(|enquiry| enquiry.plants.iter().filter(|asked| self.is_active(enquiry, asked)))
+        self.active(quantity).into_iter().map(|(_, asked)| asked)
     }
 
+    /// At most one for each first plant.
     pub(super) fn answers(&self, quantity: u32) -> Vec<Answer> {
-        self.active_plants(quantity).filter_map(|asked| self.answer(asked)).collect()
+        let mut answers: Vec<Answer> = Vec::new();
+        for (enquiry, asked) in self.active(quantity) {
+            if answers.iter().all(|other| other.plant != asked.plant) {
+                answers.extend(self.answer(enquiry, asked, quantity));
+            }
+        }
+        answers
     }
 
-    fn answer(&self, asked: &AskedPlant) -> Option<Answer> {
-        let answered = asked.order.as_ref()?;
-        let terms = self.state.offer_terms(&answered.booked_answer()?.enquiry, &asked.plant);
+    fn answer(&self, enquiry: &Enquiry, asked: &AskedPlant, quantity: u32) -> Option<Answer> {
+        let whole = self.state.whole_answers(enquiry, asked).into_iter().next()?;
+        let answered = v1::Order { quantity, ..buyers_order(self.state, enquiry, &whole) };
 
         Some(Answer {
             plant: asked.plant.clone(),
-            order: with_answer(self.order.clone(), wire::order(answered)),
-            confirmed_until: terms.map(|terms| terms.valid_until),
+            order: with_answer(self.order.clone(), answered),
+            confirmed_until: is_fixed(self.state, enquiry, &whole)
+                .then(|| self.state.whole_valid_until(enquiry, &whole)),
         })
     }
 
     pub(super) fn stage(&self) -> v1::RowStage {
-        let active: Vec<_> = self.active_plants(self.order.quantity).collect();
-
         if self.saved.booking.is_some() {
             v1::RowStage::Booked
-        } else if active.iter().any(|asked| asked.order.is_some()) {
+        } else if !self.answers(self.order.quantity).is_empty() {
             v1::RowStage::Answered
-        } else if !active.is_empty() {
+        } else if !self.active(self.order.quantity).is_empty() {
             v1::RowStage::Asked
         } else if self.has_times() {
             v1::RowStage::Timed
         } else {
             v1::RowStage::NeedsTimes
         }
+    }
+
+    /// How a plant has responded to the row's newest enquiry that asked it. One that waits for a
+    /// reply is still asked.
+    pub(super) fn last_stage_of(&self, plant_id: &str) -> Option<EnquiryStage> {
+        self.enquiries.iter().chain(&self.run_out).find_map(|enquiry| {
+            let asked = enquiry.plants.iter().find(|asked| asked.plant.as_str() == plant_id)?;
+            let question = self.state.open_question(&enquiry.id, &asked.plant);
+
+            Some(if question.is_some_and(|it| !it.is_from_buyer) { EnquiryStage::Asked } else { asked.stage })
+        })
+    }
+
+    /// The price at which its part was last booked, unless the row itself is.
+    pub(super) fn last_price(&self) -> Option<v1::LastPrice> {
+        let details = self.order.details.as_ref().filter(|_| self.saved.booking.is_none())?;
+        last_price(self.state, &self.buyer.id, (&details.part, &details.part_revision))
     }
 
     /// When its last answer expired, unless it is booked or with plants again.
@@ -128,19 +171,43 @@ impl<'a> Row<'a> {
         }
 
         let latest = if self.enquiries.is_empty() { &self.run_out } else { &self.enquiries };
-        let of_quantity = latest.iter().filter(|it| it.order.quantity == i64::from(self.order.quantity));
-        of_quantity.filter_map(|enquiry| self.state.last_expiry(enquiry)).max()
+        let of_quantity = latest.iter().filter(|enquiry| {
+            enquiry
+                .plants
+                .iter()
+                .any(|asked| is_for_quantity(self.state, enquiry, asked, self.order.quantity))
+        });
+
+        // A partial answer that nobody has completed has not expired.
+        let expiry = of_quantity.filter_map(|enquiry| self.state.last_expiry(enquiry)).max();
+        expiry.filter(|at| *at <= self.state.now())
     }
 
-    fn shown(&self, buyer: &Caller) -> v1::PurchaseRow {
-        let views = self.enquiries.iter().filter_map(|enquiry| View::new(self.state, buyer, enquiry));
+    fn views(&self) -> impl Iterator<Item = View<'_>> {
+        self.enquiries.iter().filter_map(|enquiry| View::new(self.state, self.buyer, enquiry))
+    }
 
+    fn shown(&self) -> v1::PurchaseRow {
         v1::PurchaseRow {
             stage: self.stage().into(),
-            enquiries: views.map(|view| view.shown(true)).collect(),
+            enquiries: self.views().map(|view| view.shown(true)).collect(),
+            last_price: self.last_price(),
             has_outdated_enquiry: self.enquiries.is_empty() && !self.outdated.is_empty(),
             answer_expired_at_s: self.answer_expired_at().unwrap_or(0),
             ..self.saved.clone()
+        }
+    }
+
+    fn summary(&self) -> v1::RowSummary {
+        v1::RowSummary {
+            id: self.saved.id,
+            part: self.name(),
+            quantity: self.order.quantity,
+            due_s: self.order.due_s,
+            stage: self.stage().into(),
+            booking: self.saved.booking.clone(),
+            has_expired: self.answer_expired_at().is_some(),
+            has_question: self.views().any(|view| view.has_question()),
         }
     }
 
@@ -157,7 +224,7 @@ pub(super) fn current(core: &Core) -> State {
 
 pub(super) fn shown(state: &State, buyer: &Caller, id: &str) -> Result<v1::Purchase, Status> {
     let purchase = Purchase::load(state, buyer, id)?;
-    let rows = Row::all(state, &purchase).iter().map(|row| row.shown(buyer)).collect();
+    let rows = Row::all(state, &purchase).iter().map(Row::shown).collect();
 
     Ok(v1::Purchase { rows, quotation_numbers: purchase.quotations(state), ..purchase.content })
 }
@@ -191,6 +258,7 @@ pub(super) fn summary(state: &State, purchase: &Purchase) -> v1::PurchaseSummary
         id: purchase.content.id.clone(),
         number: purchase.content.number.clone(),
         updated_at_s: purchase.content.updated_at_s,
+        rows: rows.iter().map(Row::summary).collect(),
         parts: rows.iter().map(Row::name).collect(),
         stages: rows.iter().map(|row| row.stage().into()).collect(),
         booked_fen: rows

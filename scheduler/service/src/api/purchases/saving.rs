@@ -1,6 +1,6 @@
 //! Creating and changing a purchase. Its orders are checked in full only when they are priced or sent, so that unfinished rows are kept.
 
-use super::{rows, unfinished};
+use super::{asking, rows, unfinished};
 use crate::api::background::detached;
 use crate::api::quotations::pricing::read_objective;
 use crate::api::quotations::purchase::Purchase;
@@ -52,6 +52,7 @@ pub(in crate::api) async fn save(
             old.content.id
         };
 
+        asking::repeat_last_prices(&core, &caller, &id).await?;
         let purchase = rows::shown(&rows::current(&core), &caller, &id)?;
         Ok(v1::SavePurchaseResponse { header: header(&core), purchase: Some(purchase) })
     })
@@ -80,6 +81,7 @@ fn clear_server_fields(row: &mut v1::PurchaseRow) {
     row.booking = None;
     row.has_outdated_enquiry = false;
     row.answer_expired_at_s = 0;
+    row.last_price = None;
 
     if let Some(options) = &mut row.order.get_or_insert_default().options {
         options.answer = None;

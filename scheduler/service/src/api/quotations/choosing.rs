@@ -164,8 +164,10 @@ impl Opened {
             return is_same.then_some(v1::Order { quantity: quoted.quantity, ..own });
         };
 
-        let is_same =
-            self.state.enquiry(&answer.enquiry_id).is_none_or(|it| row_enquiries::counts_for(it, row));
+        let is_same = self
+            .state
+            .enquiry(&answer.enquiry_id)
+            .is_none_or(|it| row_enquiries::counts_for(&self.state, it, row));
         is_same.then(|| row_enquiries::with_answer(own, quoted.clone()))
     }
 }

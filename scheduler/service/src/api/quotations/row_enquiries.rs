@@ -7,8 +7,8 @@ use crate::planner::Failure;
 use crate::wire::booking as wire;
 use millpool_alliance::command::Caller;
 use millpool_alliance::ledger::Account;
-use millpool_alliance::parts::{Enquiry, PartCommand};
-use millpool_alliance::{Command, State};
+use millpool_alliance::parts::{AskedPlant, Enquiry, PartCommand, nearby_quantities};
+use millpool_alliance::{Command, Feature, State};
 use millpool_proto::v1;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -86,10 +86,27 @@ pub(in crate::api) fn is_of(enquiry: &Enquiry, row: &v1::PurchaseRow) -> bool {
     line(enquiry).split_once('/').is_some_and(|(_, row_id)| row_id.parse() == Ok(row.id))
 }
 
+/// Whether a plant's answer holds for a quantity, or will when it comes.
+pub(in crate::api) fn is_for_quantity(
+    state: &State,
+    enquiry: &Enquiry,
+    asked: &AskedPlant,
+    quantity: u32,
+) -> bool {
+    let quantities = match asked.order {
+        None if state.has(Feature::LeadTimes) => nearby_quantities(enquiry.order.quantity),
+        _ => state.answered_quantities(enquiry, &asked.plant),
+    };
+    quantities.contains(&quantity.into())
+}
+
 /// Whether it also asks for what the row says now.
-pub(in crate::api) fn counts_for(enquiry: &Enquiry, row: &v1::PurchaseRow) -> bool {
+pub(in crate::api) fn counts_for(state: &State, enquiry: &Enquiry, row: &v1::PurchaseRow) -> bool {
+    let is_asked =
+        |quantity: u32| enquiry.plants.iter().any(|asked| is_for_quantity(state, enquiry, asked, quantity));
+
     is_of(enquiry, row)
-        && quantities(row).contains(&(enquiry.order.quantity as u32))
+        && quantities(row).into_iter().any(is_asked)
         && row.order.as_ref().is_some_and(|order| Work::of(order) == Work::of(&wire::order(&enquiry.order)))
 }
 
