@@ -71,7 +71,7 @@ test('on a phone the board starts with today’s work, and keeps its chart and a
   await page.getByText('Chart', { exact: true }).click();
   await expect(page.getByRole('list', { name: 'Legend' }).getByRole('listitem')).toHaveCount(6);
   await page.getByRole('application').press('n');
-  await expect(page.locator('.gantt-selection')).toContainText(/MO-1.*Late.*pauses between shifts/);
+  await expect(page.locator('.gantt-selection')).toContainText(/MO-1.*Late.*with pauses/);
 
   await expect(button(page, 'Add an order')).toBeHidden();
   await button(page, 'Actions').click();

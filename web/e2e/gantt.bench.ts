@@ -28,7 +28,7 @@ async function seed(cluster: Cluster) {
     }));
     // The due dates rise with the load, so that the work spreads over all machines.
     const dueS = inDays(2 + (0.15 * k * OPERATIONS) / machines);
-    await book(cluster, token, { reference: `PO-${k}`, route, dueS });
+    await book(cluster, token, { reference: `PO-${k}`, details: { part: `减速箱盖 ${k}` }, route, dueS });
   }
 }
 

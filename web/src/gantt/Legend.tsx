@@ -19,7 +19,7 @@ interface Props {
 /** The colours under a chart. The rarer marks and the keys are folded. */
 export function Legend({ items, help, helpId }: Props): ReactNode {
   const t = useT();
-  const pause: LegendItem = { name: t('Paused between shifts', '班间暂停'), fill: STATES.planned.pale };
+  const pause: LegendItem = { name: t('Paused', '暂停时段'), fill: STATES.planned.pale };
 
   return (
     <div className="gantt-foot">

@@ -28,7 +28,7 @@ const FAMILY = "system-ui, 'Segoe UI', 'PingFang SC', 'Microsoft YaHei', 'Noto S
 const DETAILED_ROW = 16;
 const HATCH_PX = 9;
 const LABEL_INSET = 3;
-const LABEL_WIDTH_MIN = 16;
+const LABEL_WIDTHS_MAX = 20_000;
 const MARK_WIDTH = 8;
 
 function overlaps(view: Viewport, span: Span): boolean {
@@ -82,6 +82,19 @@ function drawBackground(pen: Pen, view: Viewport, rows: [number, Row][], ticks: 
   }
 }
 
+/** Captions have one font, so each is measured once instead of in every frame. */
+const labelWidths = new Map<string, number>();
+
+function labelWidthOf(pen: Pen, text: string): number {
+  const known = labelWidths.get(text);
+  if (known !== undefined) return known;
+
+  const { width } = pen.measureText(text);
+  if (labelWidths.size >= LABEL_WIDTHS_MAX) labelWidths.clear();
+  labelWidths.set(text, width);
+  return width;
+}
+
 /** The longest caption that fits, or else only the mark. */
 function drawLabel(pen: Pen, view: Viewport, bar: Bar, [x, y, width, height]: Box): void {
   const left = Math.max(x, view.labelWidth) + LABEL_INSET;
@@ -89,9 +102,10 @@ function drawLabel(pen: Pen, view: Viewport, bar: Bar, [x, y, width, height]: Bo
   if (room < MARK_WIDTH) return;
 
   const { mark } = STATES[bar.state];
-  const fits = (text: string): boolean => pen.measureText(mark ? `${mark} ${text}` : text).width <= room;
-  const label = room >= LABEL_WIDTH_MIN ? bar.labels.find(fits) : undefined;
-  const text = mark && label ? `${mark} ${label}` : (label ?? mark);
+  const prefix = mark && `${mark} `;
+  const labelRoom = room - labelWidthOf(pen, prefix);
+  const label = bar.labels.find((candidate) => labelWidthOf(pen, candidate) <= labelRoom);
+  const text = label ? prefix + label : mark;
   if (text) pen.fillText(text, left, Math.round(y + height / 2) + 1);
 }
 

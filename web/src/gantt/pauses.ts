@@ -21,5 +21,5 @@ export function pausesIn(bar: Span, working: Span[], known: Span): Span[] {
 
 /** Empty for a bar without pauses. */
 export function pauseText(bar: Bar, t: Translate): string {
-  return bar.pauses?.length ? t('pauses between shifts', '含班间暂停') : '';
+  return bar.pauses?.length ? t('with pauses', '含暂停时段') : '';
 }

@@ -41,9 +41,9 @@ interface Details {
 }
 
 function stateOf({ isOwn, late, running, isAssumed }: BoardBar, isDown: boolean): BarState {
+  if (isOwn && late) return 'atRisk';
   if (running && isDown) return 'stopped';
   if (!isOwn) return 'pool';
-  if (late) return 'atRisk';
   if (!running) return 'planned';
   return isAssumed ? 'assumed' : 'running';
 }
