@@ -194,7 +194,7 @@ test('OpenID Connect signs a known person in, and renews an ended session in a n
   providerEmail = await addBuyer('single');
   await page.goto(`${cluster.url}/orders`);
   await page.getByRole('link', { name: 'Continue with Alliance ID' }).click();
-  await expect(page.getByText('No purchases yet')).toBeVisible();
+  await expect(heading(page, 'Purchases')).toBeVisible();
 
   await update(providerEmail, PersonAction.SIGN_OUT);
   await page.getByRole('link', { name: 'Billing' }).dispatchEvent('click');
