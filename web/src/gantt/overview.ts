@@ -1,10 +1,8 @@
 /** Bars in rows too low for text. Thousands are in view then, and setting their pixels is much quicker than a canvas call each. */
 
-import type { Bar, Span } from './model';
+import type { Bar, BarState } from './model';
 import { INK, STATES } from './palette';
 import type { Viewport } from './viewport';
-
-const NO_PAUSES: Span[] = [];
 
 /** A `#rrggbb` colour as a pixel of an ImageData. */
 export function pixelOf(color: string): number {
@@ -12,16 +10,24 @@ export function pixelOf(color: string): number {
   return new Uint32Array(Uint8Array.of(channel(1), channel(3), channel(5), 255).buffer)[0]!;
 }
 
+/** In drawing order. */
+function byState(bars: Bar[]): Map<BarState, Bar[]> {
+  const groups = new Map(Object.keys(STATES).map((state): [BarState, Bar[]] => [state as BarState, []]));
+  for (const bar of bars) groups.get(bar.state)!.push(bar);
+  return groups;
+}
+
 /** Sets the pixels of these bars, each at least one, in an image of the viewport's size. */
 export function setPixels(pixels: Uint32Array, view: Viewport, bars: Bar[]): void {
   const { width, height, labelWidth, start, pixelsPerSecond } = view;
   const x = (time: number): number => Math.round(labelWidth + (time - start) * pixelsPerSecond);
   const changeover = pixelOf(INK.changeover);
-  for (const [state, { fill, pale }] of Object.entries(STATES)) {
+
+  for (const [state, ofState] of byState(bars)) {
+    const { fill, pale } = STATES[state];
     const color = pixelOf(fill);
     const paused = pixelOf(pale);
-    for (const bar of bars) {
-      if (bar.state !== state) continue;
+    for (const bar of ofState) {
       const left = Math.max(labelWidth, x(bar.start));
       const end = x(bar.end);
       const right = Math.min(width, Math.max(left + 1, end - left > 3 ? end - 1 : end));
@@ -32,7 +38,8 @@ export function setPixels(pixels: Uint32Array, view: Viewport, bars: Bar[]): voi
         for (let at = left; at < right; at++) pixels[line + at] = at < workFrom ? changeover : color;
       }
 
-      for (const pause of bar.pauses ?? NO_PAUSES) {
+      if (!bar.pauses?.length) continue;
+      for (const pause of bar.pauses) {
         // The first pixel keeps its colour, so that the shortest bar is still seen.
         const from = Math.max(left + 1, x(pause.start));
         const to = Math.min(right, x(pause.end));
