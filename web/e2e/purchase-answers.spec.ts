@@ -1,6 +1,7 @@
 /** The buyer's side of plants' answers: questions, prices, changed quantities and repeats. */
 
 import type { Page } from '@playwright/test';
+import { PurchaseService } from '../src/gen/millpool/v1/purchase_pb';
 import { listPrices, makeAndDeliver, seedMill } from './support/basket';
 import { type Cluster, midMonthClock, type Options } from './support/cluster';
 import { plantSide, seedPurchase } from './support/enquiry';
@@ -8,7 +9,7 @@ import { pdf } from './support/files';
 import { act, addShop, BUYER, region } from './support/jobs';
 import { bookButton, changeQuantity, extraLine, fill, openDetails, orderLinks, parts, saved } from './support/purchase';
 import { expect, test, visit } from './support/screens';
-import { openAs } from './support/seed';
+import { book, id, openAs, order, tokenOf } from './support/seed';
 import { button, confirm } from './support/shop';
 
 const DAY_S = 86_400;
@@ -162,7 +163,7 @@ test('the order, the purchase and the library all repeat a part at its last pric
     await expect(part).toContainText(/Last price ¥49\.00 each.*Needs confirming/);
     await button(part, 'Ask 嘉陵精密 to confirm').click();
     await expect(part).toContainText('Waiting for plants');
-    expect(await plant.waiting()).toHaveLength(1);
+    expect(await (await plantSide(cluster, 'jialing')).waiting()).toHaveLength(1);
   });
 });
 
@@ -192,6 +193,20 @@ test('a booked purchase lists each part once, as it is now', async ({ page, star
   const total = await region(page, 'Total').getByRole('status').innerText();
   await visit(page, '/purchases');
   await expect(page.getByRole('main')).toContainText(total);
+});
+
+test('an order with the buyer’s own number and line links to its purchase', async ({ page, start }) => {
+  const cluster = await startMill(start);
+  const buyer = await tokenOf(cluster, BUYER);
+  const rows = [{ id: 1, order: order({ details: { line: '10' } }) }];
+  const { purchase } = await cluster
+    .client(PurchaseService, buyer)
+    .savePurchase({ requestId: id(), purchase: { number: 'PO-7', rows } });
+  await book(cluster, buyer, purchase!.rows[0].order);
+
+  await openAs(page, cluster, BUYER, '/orders/b000001');
+  await page.locator(`a[href="/purchases/${purchase!.id}"]`).click();
+  await expect(orderLinks(page)).toHaveCount(1);
 });
 
 test('the enquiry dialog names a silent plant, and keeps its input over a reload', async ({ page, start }) => {

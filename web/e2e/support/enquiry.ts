@@ -21,8 +21,8 @@ export async function seedEnquiry(cluster: Cluster): Promise<string[]> {
 
   const sleeve = { ...CONTACT, line: '1', part: '轴套', drawings: [model] };
   const rows = [
-    { details: sleeve },
-    { details: sleeve, quantity: 100 },
+    { details: sleeve, massG: 2400n },
+    { details: sleeve, massG: 2400n, quantity: 100 },
     {
       details: { ...CONTACT, line: '2', part: '销轴', drawings: [pdf], note: '<b>两端倒角</b>' },
       size: undefined,

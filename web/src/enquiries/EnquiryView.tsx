@@ -16,8 +16,8 @@ import { stockText } from '../orders/stock';
 import { partName } from '../parts/name';
 import { RouteTable } from '../parts/RouteTable';
 import { openDraftOf } from '../purchase/model/stored';
-import { purchaseIdOf } from '../purchase/paths';
 import { useStartPurchase } from '../purchase/start';
+import { usePurchaseId } from '../purchase/usePurchaseId';
 import { useLineWords } from '../quotations/line';
 import { Facts } from '../ui/Facts';
 import { LinkButton } from '../ui/LinkButton';
@@ -144,7 +144,7 @@ export default function EnquiryView(): ReactNode {
     refetchInterval: POLL_MS,
   });
 
-  const purchaseId = purchaseIdOf(query.data?.order);
+  const purchaseId = usePurchaseId(query.data?.order, isBuyer);
   if (purchaseId && isBuyer) return <Navigate to={`/purchases/${purchaseId}`} replace />;
 
   const actions = (

@@ -11,6 +11,7 @@ import { useT } from '../i18n';
 import { fileSize } from '../lib/bytes';
 import { useFormat } from '../lib/format';
 import { partName } from '../parts/name';
+import { usePurchaseId } from '../purchase/usePurchaseId';
 import { joined } from '../lib/text';
 import { type Fact, Facts } from '../ui/Facts';
 import { Fold } from '../ui/Fold';
@@ -30,7 +31,8 @@ export function OrderFacts({ booking, fulfilment }: { booking: Booking; fulfilme
   const buyerName = useBuyerName(isBuyer ? undefined : booking.buyer);
   const order = booking.order!;
   const { options, details, supplies } = order;
-  const source = /^([PQ]\d{8}-\d+)\/\d+$/.exec(details?.line ?? '')?.[1];
+  const purchaseId = usePurchaseId(order, isBuyer && mayAct);
+  const source = purchaseId ?? /^(Q\d{8}-\d+)\/\d+$/.exec(details?.line ?? '')?.[1];
   const sourceName = (source?.startsWith('P') && booking.purchaseNumber) || source;
   const memberNames = useMemberNames();
   const delivery: Fact[] = [
