@@ -81,7 +81,7 @@ test('a question is answered, and the price holds for a nearby quantity', async 
 
   await plant.answer();
   await openDetails(part);
-  await expect(part.getByRole('radio')).toHaveAccessibleName(/Lead time 5 days · Holds for 16–24 pcs until/);
+  await expect(part.getByRole('radio')).toHaveAccessibleName(/Lead time 5 days Holds for 16–24 pcs until/);
 
   await changeQuantity(part, 22);
   await expect(part).toContainText(`${UNIT_PRICE}Amount ¥1,078.00`);

@@ -143,6 +143,7 @@ test('a purchase from drawings', async ({ page, newPage, start }) => {
   await expect(page.getByRole('dialog')).toHaveCount(0);
   await audit(page, 'purchase-booked', 'buyer /purchases/:id', orderLinks(page));
   await button(page, 'Buy again').click();
+  await expect(region(page, '压板')).toContainText('Last price');
   await changeQuantity(region(page, '压板'), 100);
   await audit(page, 'purchase-repeat', 'buyer /purchases/:id', button(page, 'to confirm'));
   await visit(page, '/purchases');

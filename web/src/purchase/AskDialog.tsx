@@ -44,7 +44,7 @@ function PlantChoice({ row, plants: { eligible, plantIds, refusal }, onChange }:
     return joined(
       wasSilent && t('Did not answer last time', '上次未回复'),
       hasDeclined && t('Has declined this part', '已谢绝该零件'),
-      lacking && t(`Lacks: ${lacking}`, `没有${lacking}`),
+      lacking && t(`Lacks a machine (${lacking})`, `没有${lacking}`),
       unlisted?.material && t('Does not list this material', '价目表中无此材料'),
     );
   }

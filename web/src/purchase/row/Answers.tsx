@@ -23,7 +23,8 @@ function AnswerTerms({ enquiry, plant }: Response): ReactNode {
 
   return (
     <>
-      <span className="muted">{joined(words.leadTime(whole), words.holds(whole))}</span>
+      <span className="muted">{words.leadTime(whole)}</span>
+      <span className="muted">{words.holds(whole)}</span>
       {!whole.isFixed && <span>{t('Charged by time, up to this price', '按工时结算，不超过此价')}</span>}
       <span className="row-note">{remarks.map(({ text }) => text).join('\n')}</span>
     </>
