@@ -197,7 +197,7 @@ test('a hold is confirmed, amended and cancelled', async ({ page }) => {
   await expect(page.getByRole('row', { name: 'Quantity 20 30' })).toBeVisible();
   expect(await buyer.bookings()).toMatchObject([{ order: { quantity: 20 } }]);
   await button(page, 'Confirm change').click();
-  await expect(page.getByText('30 pcs')).toBeVisible();
+  await expect(page.getByText('30 pcs', { exact: true })).toBeVisible();
 
   await button(page, 'Cancel order').click();
   await page.getByRole('dialog').getByRole('button', { name: 'Cancel order' }).click();
