@@ -1,5 +1,6 @@
 /** The fields of one part's answer. */
 
+import { Alert } from 'antd';
 import type { ReactNode } from 'react';
 import { useCatalogue } from '../../api/catalogue';
 import { useFulfilmentRules } from '../../api/policy';
@@ -84,7 +85,7 @@ function SupplyFields(props: Props): ReactNode {
   }
 
   return (
-    <div className="draft-grid">
+    <div className="draft-grid enquiry-pair">
       {withMaterial && <MaterialField {...props} />}
       {outside.map(outsideField)}
     </div>
@@ -228,7 +229,11 @@ export function PartFields(props: Props): ReactNode {
   const problem = failed && problemOf(failed.error);
   const field = problem?.field.startsWith('order.route') && fieldOf(problem.field, form.draft);
   const errors = faults.shown(isChecked);
-  if (problem && field) errors[field] = server.problem(problem, { atField: true });
+
+  // A step that cannot be made is corrected in the list of steps, without unfolding its minutes.
+  const fault = problem && field && server.problem(problem, { atField: true });
+  const isStepFault = field && field.endsWith('.className');
+  if (fault && !isStepFault) errors[field] = fault;
 
   function change(changes: Partial<AnswerWork>): void {
     // The mass of the old blank says nothing about a new one.
@@ -249,6 +254,7 @@ export function PartFields(props: Props): ReactNode {
         isFixed={completesRoute(part, form)}
         onChange={(steps) => change({ steps })}
       />
+      {isStepFault && <Alert type="error" showIcon title={fault} />}
       {needsBlank(part) && <StockFields />}
       {isFixed ? <SupplyFields {...props} /> : <StepDetails {...props} />}
       {quantities.map((one) => (

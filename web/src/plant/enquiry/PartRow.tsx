@@ -36,10 +36,10 @@ function Request({ part }: { part: Part }): ReactNode {
         {joined(
           names.materialName(material),
           `${pieces} ${t('pcs', '件')}`,
-          t(`wanted by ${format.date(dueS)}`, `期望交期 ${format.date(dueS)}`),
           toleranceMm < Infinity && `${t('tolerance', '公差')} ${toleranceMm} mm`,
         )}
       </b>
+      <b>{t(`Wanted by ${format.date(dueS)}`, `期望交期 ${format.date(dueS)}`)}</b>
       {hasBlank(blank) && (
         <div>{joined(`${t('Blank', '毛坯')} ${stockText(blank)}`, `${Number(blank.massG) / 1000} kg`)}</div>
       )}

@@ -34,7 +34,8 @@ function PriceHint({ priced: { question, preview }, form }: Props): ReactNode {
   if (draft?.source === DraftSource.LAST_ANSWER && draft.answer?.fenPerPiece) {
     const last = format.money(draft.answer.fenPerPiece);
     const pieces = format.number(draft.lastQuantity);
-    return t(`Last time: ${last} for ${pieces} pcs`, `上次 ${pieces} 件报 ${last}`);
+    const text = t(`Last time: ${last} for ${pieces} pcs`, `上次 ${pieces} 件报 ${last}`);
+    return preview.data?.isRough ? <Caution>{text + t('. Check it.', '，请核对')}</Caution> : text;
   }
 
   if (!preview.data) return null;
@@ -48,8 +49,9 @@ function PriceHint({ priced: { question, preview }, form }: Props): ReactNode {
   const suggested = format.money(suggestedFen);
   if (!isRough) return t(`${suggested} at your rates`, `按本厂费率 ${suggested}`);
 
-  const rough = t(`${suggested} is a rough guess from the blank`, `${suggested} 仅按毛坯粗估，请核对`);
-  return form.texts[`price.${question.quantity}`] === undefined ? <Caution>{rough}</Caution> : rough;
+  const isTyped = form.texts[`price.${question.quantity}`] !== undefined;
+  if (isTyped) return t(`Rough guess: ${suggested}`, `粗估 ${suggested}`);
+  return <Caution>{t('A rough guess from the blank', '仅按毛坯粗估，请核对')}</Caution>;
 }
 
 function LeadHint({ priced: { question, leadDays, planDays }, form }: Props): ReactNode {
@@ -99,7 +101,7 @@ export function QuantityFields(props: Props): ReactNode {
   const [unit, total] = isComplete && priced.price ? priceTexts(priced.price) : [];
 
   return (
-    <div className="draft-grid">
+    <div className="draft-grid enquiry-pair">
       {isFixed && (
         <TextField
           name={`price.${quantity}`}

@@ -43,7 +43,7 @@ function Rule({ typed, parts, context }: Props): ReactNode {
   const rule = typed.isFixed
     ? t(
         `Prices include VAT and hold until ${until}, also for repeat orders and 20% more or fewer pieces. They bind you after an hour. `,
-        `价格含税，${until} 前有效，返单或数量增减 20% 以内同价。发出一小时后不可涨价或撤回，`,
+        `价格含税，有效期至 ${until}，返单或数量增减 20% 以内同价。发出一小时后不可涨价或撤回，`,
       )
     : t(
         'You are paid for the time used, up to your minutes. Supplies must be on your price list. ',

@@ -2,7 +2,7 @@
 
 import { toJson } from '@bufbuild/protobuf';
 import { useQueries, type UseQueryOptions, type UseQueryResult } from '@tanstack/react-query';
-import { type AnswerEnquiryRequest, AnswerEnquiryRequestSchema, DraftSource } from '../../gen/millpool/v1/parts_pb';
+import { type AnswerEnquiryRequest, AnswerEnquiryRequestSchema } from '../../gen/millpool/v1/parts_pb';
 import { MONEY } from '../../lib/units';
 import { enquiryService } from './api';
 import type { PartForm } from './form';
@@ -16,6 +16,8 @@ const STAND_IN_FEN = 100n;
 const LEAD_DAYS_MAX = 180;
 
 export interface Estimate {
+  /** False if there was neither a price nor a suggestion to preview. The rest is then 0. */
+  isPriced: boolean;
   /** Setup and machining of one piece at the plant's rates. */
   byUseFen: bigint;
   suggestedFen: bigint;
@@ -72,6 +74,7 @@ function previewOf(typed: Typed, fenPerPiece: bigint, isEnabled = true): UseQuer
     const answer = response.enquiry!.plants.find(({ plantId }) => plantId === plant.plantId)!;
 
     return {
+      isPriced: fenPerPiece + response.suggestedFenPerPiece > 0n || hasTimes(typed.form.draft),
       byUseFen: response.byUseFenPerPiece,
       suggestedFen: response.suggestedFenPerPiece || response.byUseFenPerPiece,
       isRough: response.isPriceRough,
@@ -105,42 +108,36 @@ function leadPreview(typed: Typed, { terms, t }: Context): UseQueryOptions<Estim
   return previewOf(typed, fen, terms.isFixed && fen > 0n && !hasTimes(typed.form.draft));
 }
 
-/** A present answer keeps its lead time. Any other is at least what the plan needs. */
-function suggestedDays({ plant: { draft } }: Question, estimate: Estimate | undefined): number {
-  const statedDays = draft?.answer?.leadDays ?? 0;
-  if (statedDays && draft?.source === DraftSource.PRESENT_ANSWER) return statedDays;
-
-  return Math.max(statedDays || (estimate?.suggestedDays ?? 0), estimate?.planDays ?? 0);
-}
-
 function priced(
   typed: Typed,
-  preview: UseQueryResult<Estimate>,
+  first: UseQueryResult<Estimate>,
   atTypedPrice: UseQueryResult<Estimate>,
   { terms }: Context,
 ): PricedQuantity {
   const { question, form, read } = typed;
   const { quantity, plant } = question;
+  const preview = first.data?.isPriced === false && atTypedPrice.isEnabled ? atTypedPrice : first;
+  const estimate = [atTypedPrice.data, first.data].find((data) => data?.isPriced);
 
-  const suggestedFen = plant.draft?.answer?.fenPerPiece || preview.data?.suggestedFen;
+  // A present answer keeps its price and its lead time, whatever else is changed.
+  const suggestedFen = plant.fenPerPiece || first.data?.suggestedFen;
   const priceText = form.texts[`price.${quantity}`] ?? (suggestedFen ? MONEY.show(Number(suggestedFen)) : '');
   const fenPerPiece = terms.isFixed ? read.faults.amount(`price.${quantity}`, priceText, true) : 0n;
 
   // If the server suggests no lead time, an answer with minutes can leave the date to the plan.
-  const estimate = atTypedPrice.data ?? preview.data;
-  const days = suggestedDays(question, estimate);
+  const days = plant.leadDays || (estimate?.suggestedDays ?? 0);
   const leadText = form.texts[`lead.${quantity}`] ?? `${days || ''}`;
   const needsLead = days > 0 || !hasTimes(form.draft) || isShared(form.draft);
   const leadDays = read.faults.days(`lead.${quantity}`, leadText, LEAD_DAYS_MAX, needsLead);
 
   const { oneOffFen, remark } = read;
   const work = requestOf(typed);
-  const isPriced = preview.data && (fenPerPiece > 0n || !terms.isFixed);
-  const partsFen = (preview.data?.restFen ?? 0n) + fenPerPiece * BigInt(quantity);
+  const isPriced = estimate && (fenPerPiece > 0n || !terms.isFixed);
+  const partsFen = (estimate?.restFen ?? 0n) + fenPerPiece * BigInt(quantity);
   return {
     question,
     preview,
-    isLoading: preview.isLoading || atTypedPrice.isLoading,
+    isLoading: first.isLoading || atTypedPrice.isLoading,
     priceText,
     leadText,
     leadDays,
