@@ -78,6 +78,8 @@ test('a purchase is priced, sent, received and billed as one delivery', async ({
   await sending.getByRole('link', { name: 'Delivery note' }).click();
   await expect(page.getByRole('row')).toContainText(PARTS);
   await expect(page.getByRole('article')).not.toContainText('Stock');
+  const note = await page.getByRole('article').innerText();
+  expect(note.match(/b\d{6}-T\d+/g)).toHaveLength(1);
   const scanned = (await page.getByRole('img', { name: '/receipts/' }).getAttribute('aria-label'))!;
   await button(page, 'Sent').click();
   await confirm(page, 'Sent');
@@ -104,6 +106,10 @@ test('a purchase is priced, sent, received and billed as one delivery', async ({
   );
   const fees = charged.flatMap((charges) => charges.lines).filter(({ detail }) => detail?.kind === ChargeKind.DELIVERY);
   expect(fees.map(({ amountFen }) => amountFen)).toEqual([6000n]);
+
+  const { statement } = await cluster.client(BillingService, token).getStatement({});
+  const numbers = statement!.parts.flatMap(({ deliveries }) => deliveries.map(({ number }) => number));
+  expect(numbers).toEqual(PARTS.map(() => /b\d{6}-T\d+/.exec(note)![0]));
 });
 
 test('the lines of a spreadsheet order share a delivery and its note', async ({ page }) => {
@@ -136,7 +142,7 @@ test('the lines of a spreadsheet order share a delivery and its note', async ({ 
   for (const name of PARTS) await expect(page.getByRole('row', { name })).toBeVisible();
   await expect(page.getByText('PO-2701', { exact: true })).toBeVisible();
 
-  await openAs(page, cluster, BUYER, '/orders');
+  await openAs(page, cluster, BUYER, '/purchases');
   await expect(page.getByText('PO-2701', { exact: true })).toHaveCount(1);
 });
 

@@ -113,6 +113,7 @@ test('a remake shows its cost, keeps the order’s promise and can be dropped al
 
   await openAs(page, cluster, BUYER, `/orders/${bookingId}`);
   await expect(region(page, 'Summary')).toContainText('Remake promised by');
+  await expect(region(page, 'Summary')).toContainText('Unit price¥20.15');
   await expect(page.getByRole('group', { name: 'Lot 1', exact: true }).getByRole('listitem')).toHaveText([
     /Material/,
     /Finished嘉陵精密/,

@@ -82,7 +82,7 @@ test('a job that a standing rule accepts takes the free morning, and no overtime
     .book({ requestId: id(), order: blocks, terms: { objective: Objective.FASTEST } });
 
   await openAs(page, cluster, BUYER, `/orders/${booking!.id}`);
-  await expect(region(page, 'Progress')).toContainText(/Accepted.*08:00.13:30/);
+  await expect(region(page, 'Progress')).toContainText(/Accepted.*08:00 – 13:30/);
   await expect(page.getByRole('main')).not.toContainText('Overtime premium');
 
   await openAs(page, cluster, PLANNER);

@@ -40,7 +40,7 @@ test('a fixed price is questioned, agreed, paid and billed', async ({ page }) =>
 
   await openAs(page, cluster, BUYER);
   await act(page, 'Answer a counter', 'Approve', async () => {
-    await expect(dialog).toContainText(/Unit price ¥[\d.]+ → ¥[\d.]+/);
+    await expect(dialog).toContainText('Unit price ¥20.15 → ¥32.64');
     await expect(dialog).not.toContainText('per good piece');
   });
   await perform(buyer, Action.SEND);
@@ -69,7 +69,7 @@ test('a fixed price is questioned, agreed, paid and billed', async ({ page }) =>
   await expect(line).toContainText(yuan(totalFen));
   await line.getByRole('link').click();
   const part = region(page, 'Parts').getByRole('row', { name: 'PO-2701' });
-  await expect(part).toContainText(`20 pcs × ${yuan((totalFen + 10n) / 20n)}${bookingId}-T`);
+  await expect(part).toContainText(new RegExp(`20 × ¥32\\.64.*${bookingId}-T`));
   await button(part, 'Entries').click();
   await expect(dialog.getByRole('row', { name: 'Fixed price' })).toContainText('¥401.00');
 });

@@ -77,6 +77,7 @@ event-job-counter-refused = 议价未获同意，任务从{ $plant }转出
 event-job-taken-back = { $plant }收回了机时，任务转厂
 event-job-disturbed = 因发生异常，任务已从{ $plant }转出
 event-job-amended = 因需求方变更，任务已从{ $plant }转出
+event-offer-lapsed = 订单已取消，派单失效
 event-job-cancelled = { $plant }的任务已取消，请停止加工
 event-end-acknowledged = { $plant }已知悉任务终止
 event-plant-fixed = 需求方已锁定工厂

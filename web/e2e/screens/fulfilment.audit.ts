@@ -5,10 +5,11 @@ import { AmendmentService } from '../../src/gen/millpool/v1/amendment_pb';
 import { BookingService } from '../../src/gen/millpool/v1/booking_pb';
 import { ReviewRule } from '../../src/gen/millpool/v1/company_pb';
 import { Action } from '../../src/gen/millpool/v1/fulfilment_pb';
+import { askForPlates, bookPlates, seedMill } from '../support/answered';
 import { choose, describePart, describeShaft } from '../support/buyer';
 import { type Cluster, midMonthClock } from '../support/cluster';
 import { photo } from '../support/files';
-import { addShop, BUYER, CONTACT, drawing, insist, region, seedRules, trackedOrder } from '../support/jobs';
+import { addShop, BUYER, CONTACT, drawing, insist, OPERATOR, region, seedRules, trackedOrder } from '../support/jobs';
 import { startPurchase } from '../support/purchase';
 import { audit, expect, test, visit } from '../support/screens';
 import { book, id, openAs, step, tokenOf, upload } from '../support/seed';
@@ -124,6 +125,21 @@ test('work, transport and a cancellation', async ({ page, start }) => {
   await cluster.client(BookingService).cancelBooking({ requestId: id(), bookingId });
   await visit(page, '/work');
   await audit(page, 'work-cancelled', 'plant /work', line(page, 'Stop work'));
+});
+
+test('a booked answer, and a part without a price', async ({ page, start }) => {
+  const cluster = await start(CLOCK);
+  await seedMill(cluster);
+  await askForPlates(cluster);
+  await cluster.skipAhead(3 * 86_400);
+  await openAs(page, cluster, OPERATOR, '/todo');
+  await audit(page, 'todo-unanswered', 'operator /todo', 'no answer from');
+
+  const bookingId = await bookPlates(cluster);
+  await openAs(page, cluster, TURNER, '/work');
+  await audit(page, 'work-new-order', 'plant /work', 'You have a new order');
+  await openAs(page, cluster, BUYER, `/orders/${bookingId}`);
+  await audit(page, 'order-answered', 'buyer /orders/:id', 'Messages before the order');
 });
 
 test('a rejection and the finished order', async ({ page, start }) => {

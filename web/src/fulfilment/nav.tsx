@@ -11,9 +11,12 @@ export function useNavWithTodos(others: NavItem[], warnings = 0): NavItem[] {
   const [enabled, rules] = [usePerson().role !== Role.AUDITOR, useFulfilmentRules()];
   // On the list's own page, the badge shares its query so that both agree.
   const isShown = useMatch('/todo');
-  const { dueCount = 0, waitingCount = 0 } =
-    useTodos(isShown ? TODO_PAGE_SIZE : 1, { enabled, everyMs: 10_000 }).data ?? {};
-  const count = dueCount + warnings;
+  const {
+    dueCount = 0,
+    waitingCount = 0,
+    unansweredEnquiries = [],
+  } = useTodos(isShown ? TODO_PAGE_SIZE : 1, { enabled, everyMs: 10_000 }).data ?? {};
+  const count = dueCount + unansweredEnquiries.length + warnings;
   if (!enabled || (!rules && count + waitingCount === 0)) return others;
   return [{ to: '/todo', label: (t) => t('To do', '待办'), icon: <CheckSquareOutlined />, count }, ...others];
 }

@@ -163,6 +163,7 @@ function Details({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
               <RouteProgress booking={booking} />
             </Section>
           )}
+          {fulfilment && <EnquiryMessages fulfilment={fulfilment} />}
           <BookingOvertime bookingId={booking.id} />
           <BookingCharges
             booking={booking}
@@ -178,7 +179,6 @@ function Details({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
         </div>
         <div className="stack">
           {fulfilment?.isTracked && <Timeline fulfilment={fulfilment} />}
-          {fulfilment && <EnquiryMessages fulfilment={fulfilment} />}
           <OrderFacts booking={booking} fulfilment={fulfilment} />
           {!booking.atRisk && <Why booking={booking} />}
           <Disturbances disturbances={booking.disturbances} />

@@ -11,7 +11,7 @@ use crate::output::{Output, Sheet, Tone};
 use clap::{Args, ValueEnum};
 use millpool_locales::{Locale, Translator};
 use millpool_proto::v1::{
-    AccessToken, AccountKind, Action, AgentFault, BillingTodo, BillingTodoKind, FailingChannel,
+    Acceptance, AccessToken, AccountKind, Action, AgentFault, BillingTodo, BillingTodoKind, FailingChannel,
     IncompletePlant, JobStage, ListJobsRequest, ListJobsResponse, ListTodosRequest, ListTodosResponse,
     Machine, PlantJob, Todo, TodoKind,
 };
@@ -223,6 +223,9 @@ fn details(todo: &Todo, machines: &[Machine], output: &Output) -> Option<String>
         }
         TodoKind::AnswerCounter => words::counter(job?.counter.as_ref()?),
         TodoKind::AcknowledgeDrawing => format!("revision {}", todo.drawing_revision),
+        TodoKind::AcknowledgeEnd if job?.acceptance() == Acceptance::Never => {
+            format!("{}; the offer has lapsed", words::stage(job?))
+        }
         TodoKind::AcknowledgeEnd => format!("{}; stop work", words::stage(job?)),
         TodoKind::DecideUnplaced => match lot?.stand_in_extra_fen {
             0 => "no plant can take it now".to_owned(),

@@ -141,7 +141,7 @@ pub(super) async fn promises(
     let (state, now) = (&view.state.0, core.clock.now_s());
     let days: Vec<PromiseDay> = state.promise_days().copied().collect();
     let overdue =
-        state.open_bookings().filter(|lot| lot.is_overdue(now) && !lot.is_remake && !lot.order.is_slot());
+        state.awaited_lots().filter(|lot| lot.promise.by < now && !lot.is_remake && !lot.order.is_slot());
     Ok(v1::GetPromiseHistoryResponse {
         header: Some(core.header(view.revision)),
         days: days.chunks(1).map(count).collect(),

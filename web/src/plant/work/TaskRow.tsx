@@ -24,7 +24,16 @@ import { useZone } from '../plants/chosen';
 import { SlotReports } from './SlotReports';
 import { stateOf } from './state';
 import type { TaskAction } from './TaskDialogs';
-import { isBegun, isProvisional, lateOf, piecesSoFar, startsFromOwnBlanks, type Task, titleOf } from './tasks';
+import {
+  isBegun,
+  isInLeadTime,
+  isProvisional,
+  lateOf,
+  piecesSoFar,
+  startsFromOwnBlanks,
+  type Task,
+  titleOf,
+} from './tasks';
 
 const OrderSheet = lazy(() => import('../../own/orders/OrderSheet'));
 
@@ -177,6 +186,7 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, isMachineDown,
   const [step, steps] = [item.operation + 1, job?.order?.route.length ?? '?'];
   const [setup, run, wait] = [item.setupS, item.runS, item.waitS].map((seconds) => format.duration(seconds));
   const [tone, state] = stateOf(task, isMachineDown, now, t) ?? [];
+  const isPlanVoid = !isBegun(task) && item.endS < now && isInLeadTime(task, now);
   const outside = names.outsideStepName(item.outsideStep);
   const button = (action: TaskAction, label: string, isMain = false): ReactNode => (
     <Button type={isMain ? 'primary' : 'default'} danger={action === 'scrap'} onClick={() => onAction(action)}>
@@ -230,7 +240,7 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, isMachineDown,
       </div>
       <Count task={task} />
       <div className="work-when">
-        <div>{period(format, item, zone)}</div>
+        {!isPlanVoid && <div>{period(format, item, zone)}</div>}
         <div className="muted">{t(`Setup ${setup} · run ${run}`, `调机 ${setup} · 加工 ${run}`)}</div>
       </div>
       <div className="work-actions">

@@ -3,6 +3,7 @@
 use super::details::Details;
 use super::part_amounts::{AgreedPrice, Amounts};
 use super::*;
+use crate::api::fulfilment::note_numbers;
 use millpool_alliance::BookingId;
 use millpool_alliance::ledger::Kind;
 use millpool_alliance::ledger::detail::{Annotation, BilledPart, DeliveryNote, EntryDetail, Fact};
@@ -80,6 +81,7 @@ pub(super) fn of(
         let mut line = folded.line(totals, account);
         let agreed = account.is_buyer().then(|| AgreedPrice::of(state, id));
         folded.amounts.split(&mut line, agreed.flatten());
+        note_numbers::share(state, &mut line);
         Some(line)
     };
     bookings.iter().filter_map(line).collect()

@@ -1,9 +1,11 @@
 //! `FulfilmentService`. The state machine decides who sees and does what; `view` turns that into messages.
 
+mod acceptance;
 pub(super) mod company;
 mod feishu;
 pub(super) mod inbox;
 pub(super) mod lists;
+pub(super) mod note_numbers;
 mod outcomes;
 pub(super) mod steps;
 pub(super) mod view;

@@ -1,5 +1,6 @@
 //! A booking's fulfilment as one party sees it.
 
+use super::acceptance;
 use super::outcomes::OutcomeView;
 use crate::api::shop_floor::{assigned_steps, order_for_plant};
 use crate::wire::{Mapped, booking as wire, narrow};
@@ -15,6 +16,7 @@ use millpool_alliance::{Booking, BookingId, Caller, State, Step, price};
 use millpool_locales::{Locale, Translator};
 use millpool_messages::Message;
 use millpool_proto::v1;
+use std::collections::BTreeSet;
 
 /// Most lines of a purchase in one response.
 const DELIVERY_LINES_MAX: usize = 1000;
@@ -189,6 +191,7 @@ fn plant_job(state: &State, lot: &Booking, job: &Job, knows_buyer: bool, sees_pa
         times: operations().filter_map(times).collect(),
         is_remake: lot.is_remake,
         promised_by_s: lot.promise.by,
+        finish_by_s: operations().next_back().and_then(|k| state.lead_time_end(lot, k)).unwrap_or(0),
         pieces_late: state.traveller(job.lot).map_or(0, |t| state.pieces_late(t, job)),
         pieces_held: state.pieces_held(job),
         review_note: crate::api::indication::review_note(state, lot, job),
@@ -304,6 +307,7 @@ impl<'a> View<'a> {
                 .filter(|event| state.viewer().sees_money() || !states_amount(&event.summary))
                 .map(|event| self.event(event))
                 .collect(),
+            enquiry_messages: self.enquiry_messages(),
             todos: t
                 .todos
                 .iter()
@@ -312,6 +316,47 @@ impl<'a> View<'a> {
                 .collect(),
             ..Default::default()
         }
+    }
+
+    /// What the party has exchanged with the other side of its jobs before the booking.
+    fn enquiry_messages(&self) -> Vec<v1::TimelineEvent> {
+        let Some(answer) = self.first.order.booked_answer() else { return Vec::new() };
+        let is_buyer = self.party.account == self.t.account();
+        let own = self.jobs().filter(|job| is_buyer || job.account() == self.party.account);
+        let plants: BTreeSet<_> = own.map(|job| &job.plant).collect();
+
+        let mut messages: Vec<_> = plants
+            .into_iter()
+            .flat_map(|plant| self.state.enquiry_messages(&answer.enquiry, plant))
+            .collect();
+        messages.sort_by_key(|message| message.sent_at);
+
+        let shown = messages.into_iter().map(|message| v1::TimelineEvent {
+            at_s: message.sent_at,
+            author_name: match message.is_from_buyer {
+                true => self.state.company_name(&self.t.account()),
+                false => self.state.plant_name(&message.plant),
+            },
+            text: message.text.clone(),
+            ..Default::default()
+        });
+        shown.collect()
+    }
+
+    /// When a line is due. A plant's stated lead time counts, if it is later than the plan.
+    fn due(&self, todo: &Todo, lot: &Booking) -> i64 {
+        let stated = match (todo.kind, self.t.subject(todo.subject)) {
+            (TodoKind::Start, _) => self.state.latest_start(lot, todo.operation),
+            (TodoKind::Finish, _) => self.state.lead_time_end(lot, todo.operation),
+            (TodoKind::Send, Some(Subject::Transfer(x))) if self.t.transfers[x].is_on_route => {
+                let previous = self.t.transfers[x].operation().checked_sub(1);
+                previous.and_then(|k| self.state.lead_time_end(lot, k))
+            }
+            _ => None,
+        };
+
+        let planned = if todo.due == LATEST { 0 } else { todo.due };
+        planned.max(stated.unwrap_or(0))
     }
 
     /// An amendment can drop the lot of an ended job.
@@ -343,6 +388,7 @@ impl<'a> View<'a> {
             actions: self.actions(job.id),
             disagreement: self.disagreement(job.id),
             own_cost_fen,
+            acceptance: acceptance::of(self.t, job).into(),
             ..shown
         }
     }
@@ -497,6 +543,7 @@ impl<'a> View<'a> {
     fn event(&self, event: &TimelineEvent) -> v1::TimelineEvent {
         let outcome = self.state.outcome_record(self.t.booking);
         let taken = outcome.and_then(|it| it.steps.iter().find(|step| step.event == event.number));
+        let summary = acceptance::summary(self.t, event);
 
         v1::TimelineEvent {
             number: event.number,
@@ -509,8 +556,8 @@ impl<'a> View<'a> {
                 .as_ref()
                 .map(|author| self.state.company_name(author))
                 .unwrap_or_default(),
-            summary: english(&event.summary),
-            typed_summary: event.summary.wire(),
+            summary: english(&summary),
+            typed_summary: summary.wire(),
             text: event.text.clone(),
             files: event.files.wire(),
         }
@@ -526,7 +573,7 @@ impl<'a> View<'a> {
             booking_id: todo.lot.to_string(),
             subject_id: todo.subject,
             is_waiting: todo.is_waiting,
-            due_s: if todo.due == LATEST { 0 } else { todo.due },
+            due_s: self.due(todo, lot),
             reference: t.reference.clone(),
             purchase_number: self.state.purchase_number(lot).to_owned(),
             part: part(lot).to_owned(),
