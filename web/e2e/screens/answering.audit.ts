@@ -26,4 +26,8 @@ test('a plant’s answer', async ({ page, start }) => {
   await audit(page, 'answer-sent', 'plant /enquiries/:id', 'Holds until');
   await visit(page, '/enquiries');
   await audit(page, 'past-enquiries', 'plant /work', 'Answered');
+
+  await openAs(page, cluster, 'planner@beibei.example', `/enquiries/${enquiryId}`);
+  await page.getByLabel('Price of a delivery').fill('60');
+  await audit(page, 'answer-rest', 'plant /enquiries/:id', 'Your share');
 });
