@@ -3,12 +3,13 @@
 import type { Page } from '@playwright/test';
 import { AdminService, Role } from '../src/gen/millpool/v1/admin_pb';
 import { ChannelKind } from '../src/gen/millpool/v1/company_pb';
-import { FulfilmentService } from '../src/gen/millpool/v1/fulfilment_pb';
+import { Action, FulfilmentService } from '../src/gen/millpool/v1/fulfilment_pb';
 import { Cluster, freePorts, midMonthClock } from './support/cluster';
 import { addShop, BUYER, OPERATOR, region, seedRules, todo, trackedOrder } from './support/jobs';
 import { pageTexts } from './support/pdf';
 import { addPerson, book, id, openAs, tokenOf } from './support/seed';
 import { button, confirm } from './support/shop';
+import { stepsOf } from './support/steps';
 import { expect, switchLanguage, test } from './support/test';
 
 let cluster: Cluster;
@@ -85,6 +86,18 @@ test('the operator is warned of missing backups until they are turned on', async
   cluster.nodes[0].args.push('--backups', 'nodes');
   cluster.startNode(0);
   await expect(region(page, 'System warnings')).toHaveCount(0, { timeout: 120_000 });
+});
+
+test('a warning about work without a place links to its order, and names no command', async ({ page }) => {
+  await start();
+  const plant = await tokenOf(cluster, await addShop(cluster, 'beibei', '北碚机械', 'mill'));
+  await bookFor('beibei');
+  await stepsOf(cluster, 'b000001', '', ['', plant]).perform(plant, Action.DECLINE_JOB, { text: '没有合适的夹具' });
+
+  await openAs(page, cluster, OPERATOR, '/todo');
+  const warning = region(page, 'System warnings').getByRole('listitem', { name: 'Plan' });
+  await expect(warning.getByRole('link')).toHaveAttribute('href', '/orders/b000001');
+  await expect(warning).not.toContainText('millpool explain');
 });
 
 test('a delivery note’s code holds the configured address', async ({ page }) => {

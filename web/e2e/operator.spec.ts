@@ -166,7 +166,7 @@ test('bookings at risk come first with their causes; all can be searched and exp
   await expect(risky.last()).toContainText(new RegExp(`${atRisk.id}.* days? late.*Machine breakdown · GRINDER 2`));
   const all = page.getByRole('region', { name: 'All bookings' });
   await all.getByRole('searchbox').fill('ｓｈａｆｔ');
-  await expect(all.getByRole('link')).toHaveText([shaft.id]);
+  await expect(all.getByRole('link')).toHaveText(['PO-SHAFT · 传动轴']);
   await all.getByRole('combobox', { name: 'Status' }).click();
   await page.getByTitle('Cancelled').click();
   await expect(all).toContainText('No booking matches.');
