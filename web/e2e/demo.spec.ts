@@ -44,7 +44,7 @@ test('the demo opens on the results, and its banner switches roles', async ({ pa
   await expect(title(page)).toHaveText('Results');
   await expect(page.getByRole('main')).toContainText('Millpool sells machine shops’ idle hours');
   await expect(figure(page, 'Pool orders on time')).toContainText('1 / 1');
-  await expect(figure(page, 'A plant earns from lending')).toContainText(/¥0 to ¥[1-9]/);
+  await expect(figure(page, 'A plant earns')).toContainText(/¥0 to ¥[1-9]/);
   await expect(figure(page, 'Own orders on time')).toContainText('Shown once three plants have some');
   await expect(figure(page, 'Production cost')).toContainText(/First come(¥[1-9]\d+)Millpool\1$/);
   await expect(banner(page)).toContainText('An hour passes in 30 min.');

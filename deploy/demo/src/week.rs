@@ -22,8 +22,8 @@ const FAILOVER_PAUSE: Duration = Duration::from_millis(250);
 const OFFICE_S: Range<i64> = 8 * 3600..18 * 3600;
 const OFFICE_DAY_S: i64 = OFFICE_S.end - OFFICE_S.start;
 const OFFICE_WEEK_S: i64 = 5 * OFFICE_DAY_S;
-/// The office time whose orders are left over from last week, as Friday's will be from this one.
-const CARRIED_OVER_S: i64 = OFFICE_DAY_S;
+/// The office time whose orders are left over from last week, as this week's last ones will be.
+const CARRIED_OVER_S: i64 = 3 * OFFICE_DAY_S / 2;
 const NOTICE_S: i64 = 7 * DAY_S;
 
 /// The numbers of a run's orders, by when they are placed.

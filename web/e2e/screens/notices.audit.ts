@@ -1,7 +1,9 @@
+import { Role } from '../../src/gen/millpool/v1/admin_pb';
+import { PeopleService } from '../../src/gen/millpool/v1/people_pb';
 import { type Cluster, midMonthClock } from '../support/cluster';
 import { addShop, BUYER, OPERATOR, seedRules, trackedOrder } from '../support/jobs';
 import { audit, expect, test } from '../support/screens';
-import { book, openAs, tokenOf } from '../support/seed';
+import { book, id, openAs, tokenOf } from '../support/seed';
 
 async function seedJob(cluster: Cluster) {
   await seedRules(cluster);
@@ -17,6 +19,11 @@ test('the demo’s banner', async ({ page, start }) => {
   await audit(page, 'demo-sign-in', 'src /sign-in', banner);
   await openAs(page, cluster, OPERATOR, '/plan');
   await audit(page, 'demo-plan', 'operator /plan', banner.getByRole('button', { name: 'Break a machine' }));
+
+  const person = { login: 'operator', name: 'operator', role: Role.OPERATOR };
+  await cluster.client(PeopleService).invitePerson({ requestId: id(), person, password: 'millpool-demo' });
+  await banner.getByRole('button', { name: 'Kill the leader' }).click();
+  await audit(page, 'demo-failover', 'operator /plan', 'Node 1 leads.');
 });
 
 test('the drill notice', async ({ page, start }) => {

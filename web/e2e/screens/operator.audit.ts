@@ -51,7 +51,7 @@ test('the plan, bookings and insights', async ({ page, start }) => {
   await visit(page, '/insights');
   await audit(page, 'results', 'operator /insights', 'Production cost');
   await page.getByText('Gap, bound and proofs').click();
-  await audit(page, 'insights-cost', 'operator /insights', region(page, 'Cost and lower bound'));
+  await audit(page, 'insights-cost', 'operator /insights', region(page, 'Score and lower bound'));
   await page.getByText('Refused demand and lost hours').click();
   await audit(page, 'insights-refused', 'operator /insights', row(page, 'Over budget'));
   await page.getByText('Price indications and actual times').click();

@@ -97,7 +97,9 @@ function Orders({ rows, after }: { rows: Row[]; after: Booking[] | undefined }):
   const order: Column<Row> = {
     title: t('Part', '零件'),
     cell: ({ booking: { id, order } }) => (
-      <Link to={`/orders/${id}`}>{order?.details?.part || order?.reference || id}</Link>
+      <Link to={`/orders/${id}`}>
+        {order?.details?.part || order?.reference || `${order?.quantity} × ${order?.material}`}
+      </Link>
     ),
   };
   const planned: Column<Row> = {
@@ -114,7 +116,11 @@ function Orders({ rows, after }: { rows: Row[]; after: Booking[] | undefined }):
   };
 
   const columns = after ? [order, waiting, replanned] : [order, planned];
-  return <PlainTable label={t('Orders on the machine', '该设备上的订单')} columns={columns} rows={rows} />;
+  return (
+    <div className="demo-orders">
+      <PlainTable label={t('Orders on the machine', '该设备上的订单')} columns={columns} rows={rows} />
+    </div>
+  );
 }
 
 function Scene({ outage: { repairedS, rows } }: { outage: Outage }): ReactNode {

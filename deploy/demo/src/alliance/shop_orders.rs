@@ -94,7 +94,7 @@ fn draw(random: &mut StdRng, alliance: &Alliance, index: usize) -> ShopWish {
 }
 
 fn operation(random: &mut StdRng, class: MachineClass, quantity: u32, is_rush: bool) -> Operation {
-    let minutes = if is_rush { random.random_range(60..=240) } else { random.random_range(240..=840) };
+    let minutes = if is_rush { random.random_range(60..=240) } else { random.random_range(360..=1080) };
 
     Operation {
         class: class.into(),

@@ -32,7 +32,7 @@ function utilisation(machines: MachineWeeks[], t: Translate, format: Format): Fi
 }
 
 function earnings(plants: PlantEarnings[], t: Translate, format: Format): Figure {
-  const label = t('A plant earns from lending', '每厂共享收入');
+  const label = t('A plant earns', '每厂共享收入');
   const amounts = plants.map(({ netFen }) => Number(netFen) / 100).sort((a, b) => a - b);
   if (amounts.length === 0) return { label, value: '–' };
 
@@ -44,7 +44,7 @@ function earnings(plants: PlantEarnings[], t: Translate, format: Format): Figure
     label,
     value: `¥${format.number(median)}`,
     note: t(
-      `Median revenue after VAT and fee; ¥${least} to ¥${most}`,
+      `Median revenue from lending, after VAT and fee; ¥${least} to ¥${most}`,
       `中位数，已扣税和服务费；各厂 ¥${least} 至 ¥${most}`,
     ),
   };

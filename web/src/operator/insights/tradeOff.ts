@@ -2,9 +2,14 @@ import type { PlanMeasures } from '../../gen/millpool/v1/results_pb';
 import type { Translate } from '../../i18n';
 import { HOUR_S } from '../../plant/common/time';
 
+/** Rounded as the bars above the sentence are. */
+function changeoverHours({ changeoverS }: PlanMeasures): number {
+  return Math.round(Number(changeoverS) / HOUR_S);
+}
+
 /** What the plan's extra changeovers and cost buy, in a sentence. Empty if it has neither. */
 export function tradeOff(planned: PlanMeasures, firstCome: PlanMeasures, orders: number, t: Translate): string {
-  const extraHours = Math.round(Number(planned.changeoverS - firstCome.changeoverS) / HOUR_S);
+  const extraHours = changeoverHours(planned) - changeoverHours(firstCome);
   const extraPercent =
     Math.round((1000 * Number(planned.costFen - firstCome.costFen)) / Number(firstCome.costFen)) / 10;
   const extras = [
