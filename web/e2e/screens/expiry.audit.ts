@@ -41,7 +41,7 @@ test('an answer expires, is renewed and booked, and the order is late', async ({
     await openAs(plant, cluster, PLANNER);
     await (await todo(plant, 'Answer an enquiry')).getByRole('link').click();
     await expect(plant.getByLabel('Price of a delivery')).toHaveValue(ASKED_FOR['Price of a delivery']);
-    await expect(region(plant, '压板')).toContainText('¥740.00 without delivery · ¥654.87 net of VAT');
+    await expect(region(plant, '压板')).toContainText('¥740.00 in all · ¥654.87 net of VAT');
     await audit(plant, 'answer-again', 'plant /enquiries/:id', 'has set no VAT rate');
 
     const profile = { account: { kind: AccountKind.MEMBER, id: 'jialing' }, legalName: '嘉陵精密', vatBp: 1300 };
@@ -63,7 +63,7 @@ test('an answer expires, is renewed and booked, and the order is late', async ({
   await button(page, 'Review and book').click();
   await bookButton(page).click();
   await expect(orderLinks(page)).toBeVisible();
-  await cluster.skipAhead(5 * DAY_S);
+  await cluster.skipAhead(8 * DAY_S);
   await openAs(page, cluster, BUYER, '/purchases');
   await audit(page, 'purchase-late', 'buyer /purchases', row(page, /\d days late/));
 });

@@ -145,7 +145,7 @@ test('a purchase from drawings', async ({ page, newPage, start }) => {
   await button(page, 'Buy again').click();
   await expect(region(page, '压板')).toContainText('Last price');
   await changeQuantity(region(page, '压板'), 100);
-  await audit(page, 'purchase-repeat', 'buyer /purchases/:id', button(page, 'to confirm'));
+  await audit(page, 'purchase-repeat', 'buyer /purchases/:id', button(page, 'Ask 嘉陵精密 to confirm'));
   await visit(page, '/purchases');
   await audit(page, 'purchases-booked', 'buyer /purchases', 'Total ¥');
 });

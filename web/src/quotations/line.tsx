@@ -65,10 +65,13 @@ export function PartsAmount({ tier: { price, quantity } }: { tier: QuantityPrice
   const format = useFormat();
   if (!price) return null;
 
+  const unitFen = unitPriceFen(price, quantity);
+  const { partsFen } = priceParts(price);
+  const sign = unitFen * BigInt(quantity) === partsFen ? '=' : '≈';
+
   return (
     <span className="figure">
-      {format.number(quantity)} × {format.money(unitPriceFen(price, quantity))} ={' '}
-      <strong>{format.money(priceParts(price).partsFen)}</strong>
+      {format.number(quantity)} × {format.money(unitFen)} {sign} <strong>{format.money(partsFen)}</strong>
     </span>
   );
 }

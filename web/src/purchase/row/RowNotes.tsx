@@ -10,7 +10,18 @@ import type { Row } from '../model/row';
 import { AskAgain } from './AskAgain';
 
 function Note({ text, children }: { text: ReactNode; children?: ReactNode }): ReactNode {
-  return <Alert role="note" type="warning" title={text} description={children} />;
+  return (
+    <Alert
+      role="note"
+      type="warning"
+      title={
+        <div className="row">
+          {text}
+          {children}
+        </div>
+      }
+    />
+  );
 }
 
 /** Why a row that had a price has none now, and the way to get it back. */
