@@ -31,7 +31,7 @@ export function AllBookings(): ReactNode {
   });
   const title = t('All bookings', '全部订单');
   const isFound = ({ id, order, buyer }: Booking): boolean =>
-    matches(search, id, order?.reference, order?.material, buyer, buyerName(buyer));
+    matches(search, id, order?.reference, order?.details?.part, order?.material, buyer, buyerName(buyer));
   const filters = (
     <>
       <SearchBox label={t('Search bookings', '搜索订单')} value={search} onChange={setSearch} />

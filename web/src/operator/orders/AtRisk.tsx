@@ -7,23 +7,23 @@ import { useT } from '../../i18n';
 import { useServerText } from '../../i18n/server';
 import { useNow } from '../../lib/clock';
 import { useFormat } from '../../lib/format';
+import { joined } from '../../lib/text';
+import { lateText } from '../../orders/late';
 import { Loaded } from '../../ui/Loaded';
 import { Section } from '../../ui/Section';
 import { listBookings, namer, useMachines } from '../data';
 import { DataTable } from '../parts/DataTable';
 import { useColumns } from './columns';
-import { symptomsOf } from './risk';
+import { riskOf } from './risk';
 
 function Causes({ booking }: { booking: Booking }): ReactNode {
   const [t, format, server, now] = [useT(), useFormat(), useServerText(), useNow()];
   const machineName = namer(useMachines().data);
+  const alarm = joined(booking.lateS > 0n && lateText(booking.lateS, t), riskOf(booking, now, t));
+
   return (
     <ul className="op-list">
-      {symptomsOf(booking, now, t).map((symptom) => (
-        <li key={symptom} className="op-alarm">
-          {symptom}
-        </li>
-      ))}
+      {alarm && <li className="op-alarm">{alarm}</li>}
       {booking.disturbances.slice(-2).map(({ kind, cause, machineId, atS, reason, typedReason }, index) => (
         <li key={index} className="small-print">
           {[

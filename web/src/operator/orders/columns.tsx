@@ -1,10 +1,18 @@
 import type { TableColumnType } from 'antd';
+import type { ReactNode } from 'react';
 import { Link } from 'react-router';
+import { lotTitle } from '../../fulfilment/words';
 import type { Booking } from '../../gen/millpool/v1/booking_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { namer, useBuyers } from '../data';
 import { TwoLines } from '../parts/DataTable';
+
+function BookingName({ booking: { id, order } }: { booking: Booking }): ReactNode {
+  const name = lotTitle({ reference: order?.reference, part: order?.details?.part, bookingId: id });
+
+  return <TwoLines first={<Link to={`/orders/${id}`}>{name}</Link>} second={name !== id && id} />;
+}
 
 /** The columns that both lists of bookings have. */
 export function useColumns(): Record<'booking' | 'buyer' | 'promise', TableColumnType<Booking>> {
@@ -12,9 +20,7 @@ export function useColumns(): Record<'booking' | 'buyer' | 'promise', TableColum
   return {
     booking: {
       title: t('Booking', '订单'),
-      render: (_, { id, order }) => (
-        <TwoLines first={<Link to={`/orders/${id}`}>{id}</Link>} second={order?.reference} />
-      ),
+      render: (_, booking) => <BookingName booking={booking} />,
     },
     buyer: { title: t('Buyer', '需求方'), responsive: ['md'], render: (_, { buyer }) => buyerName(buyer) },
     promise: {
