@@ -19,7 +19,16 @@ import { hasBlank, type Part, suggestionOf } from './parts';
 import { QuantityFields } from './QuantityFields';
 import { type Context, lacks, listedRate } from './read';
 import { StepList, stepName } from './StepList';
-import { type AnswerStep, type AnswerWork, begins, buysMaterial, hasTimes, operationsOf, pricedSteps } from './steps';
+import {
+  type AnswerStep,
+  type AnswerWork,
+  begins,
+  buysMaterial,
+  hasTimes,
+  isTimed,
+  operationsOf,
+  pricedSteps,
+} from './steps';
 import { SupplyField } from './SupplyField';
 import type { PricedPart } from './usePriced';
 
@@ -220,6 +229,7 @@ function DraftNote({ part, form }: PricedPart): ReactNode {
 }
 
 export function PartFields(props: Props): ReactNode {
+  const t = useT();
   const server = useServerText();
   const { priced, context, classIds, isChecked, onChange } = props;
   const { part, form, faults, quantities } = priced;
@@ -234,6 +244,12 @@ export function PartFields(props: Props): ReactNode {
   const fault = problem && field && server.problem(problem, { atField: true });
   const isStepFault = field && field.endsWith('.className');
   if (fault && !isStepFault) errors[field] = fault;
+
+  // Before storage format 20, the server previews no price without minutes.
+  const untimed = form.draft.steps.findIndex((step) => step.kind === 'machine' && !step.isOpen && !isTimed(step));
+  const needsMinutes = problem?.field === 'fen_per_piece' && problem.value === '0' && untimed >= 0;
+  if (needsMinutes)
+    errors[`steps.${untimed}.runMin`] = t('Needed until the alliance is upgraded', '联盟升级完成前须填写');
 
   function change(changes: Partial<AnswerWork>): void {
     // The mass of the old blank says nothing about a new one.
@@ -269,7 +285,7 @@ export function PartFields(props: Props): ReactNode {
         />
       ))}
       <RareFields {...props} />
-      {!field && <ProblemAlert problem={problem} onRetry={() => void failed?.refetch()} />}
+      {!field && !needsMinutes && <ProblemAlert problem={problem} onRetry={() => void failed?.refetch()} />}
     </DraftContext>
   );
 }

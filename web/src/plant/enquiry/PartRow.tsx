@@ -12,7 +12,7 @@ import { stockText } from '../../orders/stock';
 import { useOpenDialog } from '../../ui/DialogHost';
 import { LinkButton } from '../../ui/LinkButton';
 import { DeclineDialog } from './DeclineDialog';
-import { answerable, answerOf, hasBlank, isDue, mayDecline, type Part } from './parts';
+import { answerable, answerOf, hasBlank, isDue, mayDecline, type Part, suggestionOf } from './parts';
 import { Picture } from './Picture';
 import { SentAnswer } from './SentAnswer';
 import { Status } from './Status';
@@ -25,6 +25,7 @@ function Request({ part }: { part: Part }): ReactNode {
   const toleranceMm = Math.min(...route.map(({ toleranceUm }) => toleranceUm || Infinity)) / 1000;
   const pieces = part.questions.map(({ quantity }) => format.number(quantity)).join(' / ');
   const blank = answerOf(part)?.order ?? part.order;
+  const continues = (answerOf(part) ?? suggestionOf(part)?.answer)?.openSteps.includes(0);
 
   return (
     <div className="subject">
@@ -45,7 +46,8 @@ function Request({ part }: { part: Part }): ReactNode {
       )}
       <div className="muted">
         {joined(
-          Boolean(options?.materialSupply || supplies?.material) &&
+          !continues &&
+            Boolean(options?.materialSupply || supplies?.material) &&
             t('Material: ', '') + supplyName(options?.materialSupply, t, supplies?.material),
           options?.handover ? handoverName(options.handover, t, supplies?.delivery) : '',
           options?.firstArticle && t('First article required', '需首件确认'),
