@@ -18,7 +18,7 @@ of a machine, present and future. 'millpool calendar show' lists the blocks.
 
 Examples:
   millpool block maple-mill-1 sun --reason 'spindle service'
-  millpool block maple-mill-1 '三坐标测量机 1 号' 'sat 08:00..+6h' --dry-run
+  millpool block maple-mill-1 '数控车床 1 号' 'sat 08:00..+6h' --dry-run
   millpool block --plant maple mon..wed --accept-disturbance
   millpool block maple-mill-1 sun --undo"
 )]

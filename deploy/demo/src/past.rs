@@ -126,6 +126,7 @@ fn at_separate_machines(alliance: &Alliance, wanted: Vec<Appointment>, now_s: i6
         let Some(machine) = able.find(|it| taken.insert((&it.plant_id, class))) else { continue };
 
         order.route[0].tolerance_um = 0;
+        order.route[0].certificates.clear();
         order.excluded_plants.clear();
         // A deadline would pass before the late report, and take the order off its machine.
         order.deadline_s = 0;
