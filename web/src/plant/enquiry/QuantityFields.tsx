@@ -57,7 +57,9 @@ function PriceHint({ priced: { question, preview }, form }: Props): ReactNode {
 function LeadHint({ priced: { question, leadDays, planDays }, form }: Props): ReactNode {
   const t = useT();
   const format = useFormat();
-  const readyS = useNow() + leadDays * DAY_S;
+
+  // The buyer gets the later of the plant's date and its plan's.
+  const readyS = useNow() + Math.max(leadDays, planDays ?? 0) * DAY_S;
   const date = format.date(readyS);
   const dueS = Number(question.enquiry.order!.dueS);
   const isLate = readyS > dueS && date !== format.date(dueS);
