@@ -40,6 +40,17 @@ impl State {
         self.walk_hours(|day| is_workday(days, day), from, seconds, -1)
     }
 
+    /// The plant's closing time, `days` after the working day on which it can first act on what it
+    /// gets at `from`. Counting whole days keeps a quoted date valid until the next closing time.
+    #[doc(hidden)]
+    pub fn closing_time_after(&self, plant: &PlantId, from: i64, days: u32) -> i64 {
+        let offset_s = i64::from(self.policy.commercial.offset_s());
+        let first_second = self.working_after(Some(plant), from, 1) - 1;
+        let last_day = (first_second + offset_s).div_euclid(DAY_S) + i64::from(days);
+
+        last_day * DAY_S - offset_s + i64::from(self.fulfilment_rules().workday_end_s)
+    }
+
     /// When a question that is asked now times out.
     pub(crate) fn answer_by(&self, plant: Option<&PlantId>) -> i64 {
         self.working_after(plant, self.now, self.fulfilment_rules().answer_s)

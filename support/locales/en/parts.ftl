@@ -40,3 +40,4 @@ enquiry-many-messages = This conversation has { $most } messages, which is the l
 enquiry-messages-in-a-row = You have sent { $most } messages in a row. Wait for a reply.
 event-enquiry-answered-in-part = { $plant } has priced its part of the route; the other steps await a price
 event-enquiry-message = { $sender } has written about an enquiry
+accepted-if-confirmed-last-price = { MONEY($fen) } a piece is far from your last price of { MONEY($last_fen) }. Check it, or confirm it.

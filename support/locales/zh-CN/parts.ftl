@@ -40,3 +40,4 @@ enquiry-many-messages = 留言已达上限 { $most } 条，请电话沟通。
 enquiry-messages-in-a-row = 已连续发送 { $most } 条留言，请等待对方回复。
 event-enquiry-answered-in-part = { $plant }已就部分工序报价，其余工序待报价
 event-enquiry-message = { $sender }在询价单上留言
+accepted-if-confirmed-last-price = 单价 { MONEY($fen) } 与上次报价 { MONEY($last_fen) } 相差很大，请核对，或确认提交。

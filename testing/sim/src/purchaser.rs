@@ -105,6 +105,7 @@ impl Purchaser {
 
         let rows = asked.purchase.unwrap_or_default().rows;
         let Some(enquiry) = rows.first().and_then(|row| row.enquiries.first()) else { return Ok(()) };
+
         let answer = v1::AnswerEnquiryRequest {
             enquiry_id: enquiry.id.clone(),
             plant_id,
@@ -114,7 +115,53 @@ impl Purchaser {
             text: "soft jaws".into(),
             ..Default::default()
         };
-        self.members[plant].answer_enquiry(answer).await.map(drop)
+        if self.random.random_bool(0.5) {
+            return self.members[plant].answer_enquiry(answer).await.map(drop);
+        }
+
+        self.ask_about_drawing(plant, &enquiry.id).await?;
+        self.answer_with_lead_time(plant, answer).await
+    }
+
+    async fn ask_about_drawing(&self, plant: usize, enquiry_id: &str) -> Result<(), ClientError> {
+        for (sender, text) in [(&self.members[plant], "which chamfer?"), (&self.buyer, "C1")] {
+            let message = v1::SendEnquiryMessageRequest {
+                enquiry_id: enquiry_id.to_owned(),
+                plant_id: PLANTS[plant].to_owned(),
+                text: text.into(),
+                ..Default::default()
+            };
+            sender.send_enquiry_message(message).await?;
+        }
+        Ok(())
+    }
+
+    /// The plant leaves all operations but the first to the next plant, which the pool asks.
+    async fn answer_with_lead_time(
+        &mut self,
+        plant: usize,
+        mut answer: v1::AnswerEnquiryRequest,
+    ) -> Result<(), ClientError> {
+        answer.lead_days = self.random.random_range(1..4);
+        answer.lead_days_confirmed = true;
+        answer.confirmed = true;
+
+        let mut first = v1::AnswerEnquiryRequest {
+            open_steps: (1..answer.route.len() as u32).collect(),
+            ..answer.clone()
+        };
+        for step in &mut first.route[1..] {
+            (step.run_s_per_piece, step.run_ms_per_piece, step.run_s_per_lot) = (0, 0, 0);
+        }
+        self.members[plant].answer_enquiry(first).await?;
+        if answer.route.len() == 1 {
+            return Ok(());
+        }
+
+        let next = (plant + 1) % PLANTS.len();
+        let rest =
+            v1::AnswerEnquiryRequest { plant_id: PLANTS[next].to_owned(), open_steps: vec![0], ..answer };
+        self.members[next].answer_enquiry(rest).await.map(drop)
     }
 
     async fn book(&self, id: String) -> Result<bool, ClientError> {

@@ -7,6 +7,7 @@ mod enquiries;
 pub mod fair;
 mod feeds;
 mod indication;
+mod lead_times;
 mod learning;
 mod library;
 mod membership;

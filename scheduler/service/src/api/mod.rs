@@ -50,6 +50,7 @@ mod legacy;
 mod list_length;
 mod list_limits;
 mod offline;
+mod note_numbers;
 mod operations;
 mod order;
 mod order_list;

@@ -44,6 +44,13 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
     ("lines/pricing.rs", "setup_fen", "a_fixed_price_pays_the_setup_for_blanks_that_never_came"),
     ("learning/record.rs", "record_promises", "unsent_parts_are_late_and_neither_billed_nor_counted_as_kept"),
     ("rules/token_warnings.rs", "warns_of_tokens", "a_company_is_warned_once_before_its_token_expires"),
+    ("rules/lead_times.rs", "checked_terms", "lead_times_messages_and_last_prices_need_format_20"),
+    ("rules/messages.rs", "send_enquiry_message", "lead_times_messages_and_last_prices_need_format_20"),
+    (
+        "rules/enquiries.rs",
+        "Feature::LeadTimes",
+        "from_format_20_a_plant_can_be_asked_about_a_route_that_it_can_do_in_part",
+    ),
     // A recorded log has no actors, damaged plans or restores, and is too short to fill a quota.
     ("access/rules.rs", "note_issuer", "whoever_invites_an_agent_is_the_issuer_of_its_token"),
     ("replication/upgrade.rs", "Feature::OwnAssumedProgress", "an_upgrade_repairs_a_stored_overlap"),

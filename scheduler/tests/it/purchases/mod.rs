@@ -2,6 +2,7 @@
 
 mod changes;
 mod choice;
+mod lead_times;
 mod limits;
 mod lines;
 mod shop;

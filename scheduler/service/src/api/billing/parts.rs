@@ -3,7 +3,7 @@
 use super::details::Details;
 use super::part_amounts::{AgreedPrice, Amounts};
 use super::*;
-use crate::api::fulfilment::note_numbers;
+use crate::api::note_numbers;
 use millpool_alliance::BookingId;
 use millpool_alliance::ledger::Kind;
 use millpool_alliance::ledger::detail::{Annotation, BilledPart, DeliveryNote, EntryDetail, Fact};

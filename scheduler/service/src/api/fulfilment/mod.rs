@@ -5,7 +5,6 @@ pub(super) mod company;
 mod feishu;
 pub(super) mod inbox;
 pub(super) mod lists;
-pub(super) mod note_numbers;
 mod outcomes;
 pub(super) mod steps;
 pub(super) mod view;

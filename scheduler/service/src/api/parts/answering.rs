@@ -72,7 +72,7 @@ pub(crate) async fn answer(
 
     let Some(key) = key else {
         outcome.map_err(|r| refused(&r))?;
-        if let Some(route) = &route {
+        if let Some(route) = route.as_ref().filter(|_| state.has(Feature::LeadTimes)) {
             let plan_days = plan_lead_days(&core, &caller, &trial, &enquiry.id, &answer.plant).await?;
             response.plan_lead_days = plan_days.unwrap_or(0);
             response.suggested_lead_days = plan_days.map_or(0, |days| route.suggested_lead_days(days));
@@ -142,9 +142,10 @@ fn prepare(
 
     let by_use_fen = route.by_use_fen();
     let suggested = route.suggested_price();
-    let usual_fen = by_use_fen.or(suggested.map(|price| price.fen));
-    if let Some(usual_fen) = usual_fen.filter(|_| !request.confirmed && !request.preview) {
-        State::question_piece_price(request.fen_per_piece, usual_fen)?;
+    if let Some(by_use_fen) = by_use_fen.filter(|_| !request.confirmed && !request.preview) {
+        State::question_piece_price(request.fen_per_piece, by_use_fen)?;
+    } else if let Some(last) = suggested.filter(|_| !request.confirmed && !request.preview) {
+        question_change(request.fen_per_piece, last)?;
     }
 
     let has_lead_times = route.state.has(Feature::LeadTimes);
@@ -160,6 +161,20 @@ fn prepare(
         answer.work = Some(Arc::new(route.with_derived_times(request.fen_per_piece, insisted_days)));
     }
     Ok(Prepared { command: with_terms(answer, request, untimed)?, by_use_fen, suggested })
+}
+
+/// Questions a price that is far from the plant's last one. An estimate is too rough to question anything.
+fn question_change(fen: i64, last: SuggestedPrice) -> Result<(), Refusal> {
+    if last.is_rough || State::question_piece_price(fen, last.fen).is_ok() {
+        return Ok(());
+    }
+
+    let accepted = msg!(
+        "accepted-if-confirmed-last-price",
+        "a price nearer to your last one of {last_fen}, or this one if you confirm it",
+        last_fen = last.fen; fen
+    );
+    Err(Refusal::of_field(Reason::InvalidField, "fen_per_piece", fen, accepted.confirmable()))
 }
 
 /// A preview needs neither the price nor the lead time that it is to suggest.

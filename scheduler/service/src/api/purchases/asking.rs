@@ -128,16 +128,14 @@ fn coverage(questions: &[Question<'_>]) -> BTreeMap<String, usize> {
     counts
 }
 
-/// Whether a plant has a machine for each step, or else for the blank's shape. A round blank may also be milled.
+/// Whether a plant has a machine for each step, or else for the blank's shape, or else any that cuts.
 fn can_cut(order: &v1::Order, plant: &v1::EligiblePlant) -> bool {
     let has = |class: MachineClass| plant.class_ids.iter().any(|id| id == class.name());
-    let has_blank = order.size.is_some_and(|size| size.x_mm > 0);
-    let can_mill = has(MachineClass::Mill) || has(MachineClass::FiveAxis);
+    let is_described = !order.route.is_empty() || order.size.is_some_and(|size| size.x_mm > 0);
 
-    match order.route.is_empty() {
-        true if has_blank => can_mill || plant.lacking_class_ids.is_empty(),
-        true => can_mill || has(MachineClass::Lathe),
-        false => plant.lacking_class_ids.is_empty(),
+    match is_described {
+        true => plant.lacking_class_ids.is_empty(),
+        false => has(MachineClass::Mill) || has(MachineClass::FiveAxis) || has(MachineClass::Lathe),
     }
 }
 

@@ -9,7 +9,7 @@ use millpool_proto::v1;
 const SAME_TRIP_S: i64 = 1800;
 
 /// Replaces the transfers' own numbers on a statement's line. Those of a purged booking stay.
-pub(in crate::api) fn share(state: &State, line: &mut v1::StatementPart) {
+pub(super) fn share(state: &State, line: &mut v1::StatementPart) {
     let Some(booking) = BookingId::parse(&line.booking_id).ok().and_then(|id| state.bookings().get(&id))
     else {
         return;
