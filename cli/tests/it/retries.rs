@@ -80,11 +80,11 @@ async fn whoever_is_not_told_what_came_of_a_write_can_ask_for_it() {
 #[test]
 fn a_write_that_ctrl_c_breaks_off_dies_of_the_signal() {
     let pool = Pool::new();
-    pool.node.fail_next([Fault::Silence]);
+    pool.node.fail_next([Fault::SilentWrite]);
     let mut command = Command::new(env!("CARGO_BIN_EXE_millpool"));
     command.env_clear().args(["cancel", "b000042", "--endpoints", &pool.node.address]);
     let mut process = command.stderr(Stdio::piped()).spawn().unwrap();
-    while pool.node.calls().is_empty() {
+    while !pool.node.calls().contains(&"CancelBooking") {
         assert!(process.try_wait().unwrap().is_none(), "it ended before it was heard");
         std::thread::sleep(Duration::from_millis(5));
     }
