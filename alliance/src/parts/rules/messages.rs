@@ -126,7 +126,7 @@ impl State {
     }
 
     /// A plant's answer or refusal settles any question between it and the buyer.
-    pub(super) fn settle_question(&mut self, enquiry: &String, plant: &PlantId) {
+    pub(super) fn settle_question(&mut self, enquiry: &str, plant: &PlantId) {
         if self.open_question(enquiry, plant).is_none() {
             return;
         }
