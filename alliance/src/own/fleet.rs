@@ -51,24 +51,17 @@ impl<'a> Fleet<'a> {
 
     /// Gives an order's waiting tasks machines that can do them, and their times there. `queues` counts each machine's tasks.
     pub(super) fn seat(&self, order: &OwnOrder, route: &mut [Task], queues: &mut [usize]) {
-        for (k, task) in route.iter_mut().enumerate().filter(|(_, task)| task.stage == Stage::Waiting) {
-            let is_eligible = |m: &u32| self.choice(order, k, *m).is_some();
-            let kept = task.pinned_machine.filter(is_eligible).or(task.machine.filter(is_eligible));
-            let machine = kept.or_else(|| self.eligible(order, k).min_by_key(|m| queues[*m as usize]));
-            if machine != std::mem::replace(&mut task.machine, machine) {
-                task.unplace();
-            }
-            machine.into_iter().for_each(|m| queues[m as usize] += 1);
-        }
-        self.size(order, route);
-    }
-
-    /// Sets the pieces and times of an order's open tasks. Work on a machine that is not eligible takes the first choice's times.
-    fn size(&self, order: &OwnOrder, route: &mut [Task]) {
         let mut arriving = order.quantity;
+
         for (k, (step, task)) in order.steps.iter().zip(route).enumerate() {
-            let choice = task.machine.and_then(|m| self.choice(order, k, m)).or(step.choices.first());
-            if let Some(choice) = choice.filter(|_| task.is_open()) {
+            let choice = match task.stage {
+                Stage::Waiting => self.seat_waiting(order, k, task, queues),
+                Stage::Running => task.machine.and_then(|m| self.choice(order, k, m)),
+                Stage::Done | Stage::Bought => None,
+            };
+
+            // Work on a machine that is not eligible takes the first choice's times.
+            if let Some(choice) = choice.or(step.choices.first()).filter(|_| task.is_open()) {
                 let old_s = task.run_s;
                 task.pieces = arriving
                     .saturating_sub(task.pieces_before + task.scrapped_before + task.pieces_elsewhere)
@@ -81,6 +74,29 @@ impl<'a> Fleet<'a> {
             }
             arriving = arriving.saturating_sub(task.pieces_lost());
         }
+    }
+
+    /// Gives a task its pinned machine, its present one or the one with the shortest queue.
+    /// Returns the step's entry for that machine.
+    fn seat_waiting<'o>(
+        &self,
+        order: &'o OwnOrder,
+        k: usize,
+        task: &mut Task,
+        queues: &mut [usize],
+    ) -> Option<&'o Choice> {
+        let on = |m: u32| Some((m, self.choice(order, k, m)?));
+        let kept = task.pinned_machine.and_then(on).or_else(|| on(task.machine?));
+        let seat = kept.or_else(|| on(self.eligible(order, k).min_by_key(|m| queues[*m as usize])?));
+
+        let machine = seat.map(|(m, _)| m);
+        if machine != std::mem::replace(&mut task.machine, machine) {
+            task.unplace();
+        }
+
+        let (m, choice) = seat?;
+        queues[m as usize] += 1;
+        Some(choice)
     }
 
     pub(super) fn names(&self, catalogue: &'a Catalogue) -> Names<'a> {

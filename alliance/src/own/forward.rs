@@ -23,6 +23,15 @@ struct Pass<'t> {
     handed_on: BTreeSet<(u32, i64)>,
 }
 
+/// What the pass derives for a waiting task; the default if it stays unplanned.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+struct Place {
+    start: i64,
+    end: i64,
+    pauses: bool,
+    set_up_since: Option<i64>,
+}
+
 impl Timing<'_> {
     /// Derives all places and completions. No step moves forward to a start before `from`.
     pub(super) fn forward(&self, plan: &mut Plan, trigger: Trigger, from: i64) {
@@ -122,13 +131,9 @@ impl Pass<'_> {
                 || !timing.book.tools.is_empty() && timing.has_demands(t);
             if is_reached {
                 let released_at = *released[order].get_or_insert_with(|| timing.released_at(plan, order));
-                let before = plan.tasks[t];
-                match released_at.and_then(|at| self.placed(plan, t, m, at)) {
-                    Some(task) => plan.tasks[t] = task,
-                    None => plan.tasks[t].unplace(),
-                }
-                timing.count_days_off(t, &mut plan.tasks[t]);
-                self.reach.record(whole, &plan.tasks[t], plan.tasks[t] != before);
+                let place = released_at.and_then(|at| self.placed(plan, t, m, at)).unwrap_or_default();
+                let has_moved = self.move_to(place, t, &mut plan.tasks[t]);
+                self.reach.record(whole, &plan.tasks[t], has_moved);
             }
 
             if plan.tasks[t].end != 0 {
@@ -138,22 +143,36 @@ impl Pass<'_> {
         }
     }
 
+    /// Returns whether the task has changed.
+    fn move_to(&self, place: Place, t: usize, task: &mut Task) -> bool {
+        let Task { start, end, pauses, set_up_since, .. } = *task;
+        let days_off_s = task.outside.days_off_s;
+
+        task.start = place.start;
+        task.end = place.end;
+        task.pauses = place.pauses;
+        task.set_up_since = place.set_up_since;
+        self.timing.count_days_off(t, task);
+
+        place != Place { start, end, pauses, set_up_since } || task.outside.days_off_s != days_off_s
+    }
+
     fn has_moved_link(&self, order: usize) -> bool {
         self.timing.positions.predecessors(order).any(|(other, _)| self.reach.has_order(other))
     }
 
     /// A task at its earliest place, without a setup if it can keep the previous one.
-    fn placed(&mut self, plan: &Plan, t: usize, machine: u32, released_at: i64) -> Option<Task> {
-        let task = plan.tasks[t];
-        let floor = self.timing.floor(&task, self.trigger, self.from)?;
-        let floor = if self.keeps_start(t, &task, machine) { task.start } else { floor };
+    fn placed(&mut self, plan: &Plan, t: usize, machine: u32, released_at: i64) -> Option<Place> {
+        let task = &plan.tasks[t];
+        let floor = self.timing.floor(task, self.trigger, self.from)?;
+        let floor = if self.keeps_start(t, task, machine) { task.start } else { floor };
         let at = floor.max(released_at).max(self.free[machine as usize]);
 
         let ahead = self.last[machine as usize];
         let set_up_since = ahead.and_then(|ahead| self.timing.set_up_since(plan, t, ahead, self.trigger));
-        let shared = set_up_since.and_then(|_| self.fitted(plan, t, Task { set_up_since, ..task }, at));
+        let shared = set_up_since.and_then(|_| self.fitted(plan, t, set_up_since, at));
 
-        shared.or_else(|| self.fitted(plan, t, Task { set_up_since: None, ..task }, at))
+        shared.or_else(|| self.fitted(plan, t, None, at))
     }
 
     /// Whether starting sooner could cost another task its tool or its setup, which pool work must not cause.
@@ -164,27 +183,36 @@ impl Pass<'_> {
     }
 
     /// Places a task from `at` on, and takes its tools. None also if pool work removes the setup that it counts on.
-    fn fitted(&mut self, plan: &Plan, t: usize, task: Task, at: i64) -> Option<Task> {
+    fn fitted(&mut self, plan: &Plan, t: usize, set_up_since: Option<i64>, at: i64) -> Option<Place> {
+        let stored = &plan.tasks[t];
+        let task =
+            if stored.set_up_since == set_up_since { stored } else { &Task { set_up_since, ..*stored } };
+
         let timing = self.timing;
-        let hours = timing.hours_of(&task)?;
-        let later = |at: i64, earlier| Some(at.max(timing.after_step(plan, earlier, t, &task)?));
+        let hours = timing.hours_of(task)?;
+        let later = |at: i64, earlier| Some(at.max(timing.after_step(plan, earlier, t, task)?));
         let ready = timing.earlier_steps(plan, t).try_fold(at, later)?;
         let keeps_setup = |place: Window| {
-            task.set_up_since.is_none_or(|since| hours.obstacle(Window::new(since, place.start)).is_none())
+            set_up_since.is_none_or(|since| hours.obstacle(Window::new(since, place.start)).is_none())
         };
 
         if !timing.has_demands(t) {
             let may_pause = self.trigger == Trigger::Events && timing.plans_pauses;
-            let (place, pauses) = fit(hours, &task, ready, may_pause)?;
-            return keeps_setup(place).then_some(Task { start: place.start, end: place.end, pauses, ..task });
+            let (place, pauses) = fit(hours, task, ready, may_pause)?;
+            return keeps_setup(place).then_some(Place {
+                start: place.start,
+                end: place.end,
+                pauses,
+                set_up_since,
+            });
         }
 
         let demands = timing.demands(plan, t, task.machine?);
-        let spells = demands.fit(&task, ready, hours, &self.usage).filter(|it| keeps_setup(it.place()))?;
+        let spells = demands.fit(task, ready, hours, &self.usage).filter(|it| keeps_setup(it.place()))?;
         let place = spells.place();
         demands.hold(place, Some(&spells), &mut self.usage);
 
-        Some(Task { start: place.start, end: place.end, pauses: false, ..task })
+        Some(Place { start: place.start, end: place.end, pauses: false, set_up_since })
     }
 }
 

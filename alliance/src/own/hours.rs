@@ -4,17 +4,23 @@
 
 use crate::base::window::{Window, Windows};
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+/// How many windows a search steps through before it bisects.
+const NEARBY: usize = 6;
 
 pub(super) struct Hours {
     working: Windows,
     totals: OnceLock<Vec<i64>>,
     /// Pool work, including its pauses.
     pool: Windows,
+    /// The window that the last search found. No result depends on it.
+    last_found: AtomicUsize,
 }
 
 impl Hours {
     pub(super) fn new(working: &Windows, pool: Windows) -> Hours {
-        Hours { totals: OnceLock::new(), working: working.clone(), pool }
+        Hours { totals: OnceLock::new(), working: working.clone(), pool, last_found: AtomicUsize::new(0) }
     }
 
     /// The same pool work in other working time.
@@ -31,8 +37,32 @@ impl Hours {
         self.totals.get_or_init(|| self.working.iter().scan(0, add).collect())
     }
 
+    /// The `partition_point` of a list by window. A pass follows each machine's queue, so it is
+    /// mostly near the last one.
+    fn search<T>(&self, by_window: &[T], is_before: impl Fn(&T) -> bool) -> usize {
+        let mut k = self.last_found.load(Ordering::Relaxed);
+        let mut steps = 0;
+
+        while steps < NEARBY {
+            if k < by_window.len() && is_before(&by_window[k]) {
+                k += 1;
+            } else if k > 0 && !is_before(&by_window[k - 1]) {
+                k -= 1;
+            } else {
+                break;
+            }
+            steps += 1;
+        }
+        if steps == NEARBY {
+            k = by_window.partition_point(is_before);
+        }
+
+        self.last_found.store(k, Ordering::Relaxed);
+        k
+    }
+
     pub(super) fn offset(&self, at: i64) -> i64 {
-        let k = self.working.0.partition_point(|window| window.end <= at);
+        let k = self.search(&self.working.0, |window| window.end <= at);
         match self.working.0.get(k) {
             Some(window) => self.totals()[k] - (window.end - at.max(window.start)),
             None => self.totals().last().copied().unwrap_or(0),
@@ -41,17 +71,19 @@ impl Hours {
 
     /// When work that begins at an offset starts; None beyond the horizon.
     pub(super) fn start_at(&self, offset: i64) -> Option<i64> {
-        self.instant(self.totals().partition_point(|total| *total <= offset), offset)
+        self.instant(offset, |total| *total <= offset)
     }
 
     /// When work that reaches an offset ends; None beyond the horizon.
     pub(super) fn end_at(&self, offset: i64) -> Option<i64> {
-        self.instant(self.totals().partition_point(|total| *total < offset), offset)
+        self.instant(offset, |total| *total < offset)
     }
 
     /// A negative offset gives a time before the first window.
-    fn instant(&self, k: usize, offset: i64) -> Option<i64> {
-        Some(self.working.0.get(k)?.end - (self.totals()[k] - offset))
+    fn instant(&self, offset: i64, is_before: impl Fn(&i64) -> bool) -> Option<i64> {
+        let totals = self.totals();
+        let k = self.search(totals, is_before);
+        Some(self.working.0.get(k)?.end - (totals[k] - offset))
     }
 
     /// The place of work that starts as soon as the machine works from `at` on, whatever pool work is there.
@@ -111,5 +143,29 @@ impl Hours {
         let room_s = self.pool.ending_after(at).first().map(|pool| self.offset(pool.start) - self.offset(at));
         let most_s = room_s.filter(|room_s| *room_s < left_s).map_or(left_s, |room_s| room_s - setup_s);
         (left_s - (self.offset(now) - self.offset(at)).min(most_s).max(0)).max(0)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::base::encoding::checksum;
+
+    #[test]
+    fn a_search_from_the_last_window_agrees_with_bisection() {
+        for count in [0, 1, 2, 7, 60] {
+            let working = Windows::union((0..count).map(|k| Window::new(k * 600, k * 600 + 240)));
+            let hours = Hours::new(&working, Windows::default());
+            let mut at = 0;
+
+            for seed in 0..2000_u64 {
+                let random = (checksum(&(seed, 1_u64)) >> 33) as i64;
+                let stride = if seed % 5 == 0 { 600 } else { 90 };
+                at = (at + (random % stride - stride / 2) * 60).clamp(-600, count * 600 + 600);
+
+                let is_before = |window: &Window| window.end <= at;
+                assert_eq!(hours.search(&working.0, is_before), working.0.partition_point(is_before));
+            }
+        }
     }
 }

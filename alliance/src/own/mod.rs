@@ -12,6 +12,7 @@ mod book;
 mod delays;
 mod disruption;
 mod edit;
+mod facts;
 mod fleet;
 mod forward;
 mod hours;

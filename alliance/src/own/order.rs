@@ -300,6 +300,12 @@ impl OwnOrder {
     }
 }
 
+/// [`OwnStep::batch_of`] for a step with this transfer batch.
+pub(super) fn batch_size(transfer_batch: u32, pieces: u32) -> Option<u32> {
+    let batch = Some(transfer_batch).filter(|batch| (1..pieces).contains(batch))?;
+    Some(batch * pieces.div_ceil(batch).div_ceil(BATCHES_MAX))
+}
+
 impl OwnStep {
     /// A step on any of these machines, groups or classes.
     pub fn on(names: &[&str], setup_s: u32, cycle_ms: u32) -> OwnStep {
@@ -373,8 +379,7 @@ impl OwnStep {
 
     /// The size of the batches in which `pieces` are planned to be handed on; None if they move together.
     pub fn batch_of(&self, pieces: u32) -> Option<u32> {
-        let batch = Some(self.transfer_batch).filter(|batch| (1..pieces).contains(batch))?;
-        Some(batch * pieces.div_ceil(batch).div_ceil(BATCHES_MAX))
+        batch_size(self.transfer_batch, pieces)
     }
 
     fn check(&self, k: usize, quantity: u32, now: i64) -> Result<(), Refusal> {

@@ -198,8 +198,12 @@ impl Task {
 
     /// The lead time of the vendors and waits after it that are not over.
     pub(super) fn lead_s(&self, step: &OwnStep) -> i64 {
+        self.lead_left_s(step.wait_after_s())
+    }
+
+    fn lead_left_s(&self, wait_after_s: i64) -> i64 {
         let passed_s = if self.is_open() { 0 } else { self.outside.passed_s };
-        (step.wait_after_s() - passed_s).max(0)
+        (wait_after_s - passed_s).max(0)
     }
 
     /// That lead time on the calendar.
@@ -214,13 +218,19 @@ impl Task {
 
     /// When its pieces are ready for the next step, if it is planned.
     pub fn ready_at(&self, step: &OwnStep) -> i64 {
+        self.ready_after(step.wait_after_s())
+    }
+
+    /// The same, given its step's [`OwnStep::wait_after_s`].
+    pub(super) fn ready_after(&self, wait_after_s: i64) -> i64 {
+        let wait_s = self.lead_left_s(wait_after_s) + self.outside.days_off_s;
+        let due_back = || self.outside.due(self.end, wait_s);
+
         match self.outside.back_at {
-            _ if self.stage != Stage::Done => (self.end + self.wait_s(step)).max(self.outside.expected_at),
-            0 => self.due_back(step).max(self.end),
+            _ if self.stage != Stage::Done => (self.end + wait_s).max(self.outside.expected_at),
+            0 => due_back().max(self.end),
             // An import finds parts overdue before their days off are counted.
-            back_at if self.outside.days_off_s > 0 && self.outside.is_away() => {
-                back_at.max(self.due_back(step))
-            }
+            back_at if self.outside.days_off_s > 0 && self.outside.is_away() => back_at.max(due_back()),
             back_at => back_at,
         }
     }

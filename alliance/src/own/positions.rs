@@ -19,8 +19,6 @@ pub(super) struct Positions {
     first_link: Vec<usize>,
     /// The open orders that have a purchase.
     pub(super) bought: Vec<usize>,
-    /// Some step waits for working days.
-    pub(super) has_working_days: bool,
 }
 
 impl Positions {
@@ -53,10 +51,7 @@ impl Positions {
             }
         }
 
-        let mut steps = book.orders.iter().flat_map(|record| &record.order.steps);
-        let has_working_days = steps.any(|step| step.waits_working_days);
-
-        Positions { first, order_of, wholes, sub_lots, links, first_link, bought, has_working_days }
+        Positions { first, order_of, wholes, sub_lots, links, first_link, bought }
     }
 
     /// The own orders that an order waits for, each with its lag.

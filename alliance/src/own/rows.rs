@@ -198,12 +198,13 @@ impl Rows {
 
     /// Stores the rows. The sequence is the wanted one, except that a step's predecessors are moved ahead of it.
     pub(super) fn store(self, book: &mut Book, plan: &mut Plan) {
-        plan.tasks = self.rows.iter().flat_map(|row| &row.route).copied().collect();
+        plan.tasks.clear();
+        self.rows.iter().for_each(|row| plan.tasks.extend_from_slice(&row.route));
         plan.outlooks = self.rows.iter().map(|row| row.outlook).collect();
         book.orders = self.rows.into_iter().map(|row| row.record).collect();
         let (book, count) = (&*book, book.orders.len());
         let positions = &Positions::of(book);
-        let mut sequencer = Sequencer { book, positions, added: vec![0; count], sequence: Vec::new() };
+        let mut sequencer = Sequencer { positions, added: vec![0; count], sequence: Vec::new() };
         let wanted = self.sequence.iter().filter_map(|(number, k)| Some((book.position(*number)?, k + 1)));
         wanted.chain((0..count).map(|o| (o, usize::MAX))).for_each(|(o, steps)| sequencer.add(o, steps));
         plan.sequence = sequencer.sequence;
@@ -212,7 +213,6 @@ impl Rows {
 }
 
 struct Sequencer<'a> {
-    book: &'a Book,
     positions: &'a Positions,
     /// By order: how many of its steps are in the sequence.
     added: Vec<usize>,
@@ -222,10 +222,10 @@ struct Sequencer<'a> {
 impl Sequencer<'_> {
     /// Adds an order's first `steps`, after the orders that it waits for. The limit on levels bounds the recursion.
     fn add(&mut self, order: usize, steps: usize) {
-        let Sequencer { book, positions, .. } = *self;
+        let positions = self.positions;
         let route = positions.route(order);
         if self.added[order] == 0 {
-            book.predecessors(order).for_each(|(other, _)| self.add(other, usize::MAX));
+            positions.predecessors(order).for_each(|(other, _)| self.add(other, usize::MAX));
         }
 
         for t in route.clone().take(steps).skip(self.added[order]) {

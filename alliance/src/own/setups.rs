@@ -22,17 +22,20 @@ pub enum Setup<'a> {
 impl<'a> Timing<'a> {
     /// The setup that a task can share; None if it always has its own.
     pub(super) fn setup(&self, t: usize) -> Option<Setup<'a>> {
-        let (o, k) = self.positions.locate(self.positions.whole_task(t));
+        let whole = self.positions.whole_task(t);
+        if !self.facts.steps[whole].may_share_setup {
+            return None;
+        }
+
+        let (o, k) = self.positions.locate(whole);
         let order = &self.book.orders[o].order;
         let step = &order.steps[k];
         if !step.setup_family.is_empty() {
             return Some(Setup::Family(&step.setup_family));
         }
 
-        (step.shares_setup && !order.part.is_empty()).then(|| {
-            let repeats = order.steps[k + 1..].iter().filter(|later| later.name == step.name).count();
-            Setup::Part { part: &order.part, step: &step.name, repeats }
-        })
+        let repeats = order.steps[k + 1..].iter().filter(|later| later.name == step.name).count();
+        Some(Setup::Part { part: &order.part, step: &step.name, repeats })
     }
 
     /// Since when the machine is set up for task `t`, if that directly follows the task `ahead`.

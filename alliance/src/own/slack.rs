@@ -26,10 +26,10 @@ impl Timing<'_> {
             let minutes = if task.stage == Stage::Running { task.left_s } else { task.work_s() } / TICK_S;
             squares[order] = Some((before, total.max(before.saturating_add(minutes * minutes))));
         }
-        for (order, record) in self.book.orders.iter().enumerate() {
+        for (order, facts) in self.facts.orders.iter().enumerate() {
             let buffer_s =
                 squares[order].map_or(0, |(_, total)| total.isqrt()) * TICK_S * overrun_permille / 1000;
-            let (due, wait_s) = (floor_tick(record.order.due), record.order.final_wait_s());
+            let (due, wait_s) = (floor_tick(facts.due), facts.final_wait_s);
             let last = plan.tasks[self.positions.route(order)].last().filter(|_| buffer_s > 0);
             let hours = last.and_then(|task| self.hours_of(task));
             let safe = hours.and_then(|hours| hours.end_at(hours.offset(due - wait_s) - ceil_tick(buffer_s)));
@@ -75,16 +75,18 @@ impl Timing<'_> {
 
         plan.tasks[t].pinned_start != 0
             || self.has_demands(t)
-            || self.step(t).waits_working_days
+            || self.facts.steps[t].waits_working_days
             || plan.outlooks[order].completes_at.is_none()
-            || self.book.orders[order].purchase.is_some()
+            || self.facts.orders[order].has_purchase
     }
 
     /// The latest end of an earlier step that lets the task `to` have its latest start.
     fn before_step(&self, plan: &Plan, from: usize, to: usize) -> Option<i64> {
-        let (earlier, task, wait_s) = (plan.tasks[from], plan.tasks[to], self.step(from).wait_after_s());
+        let earlier = &plan.tasks[from];
+        let task = &plan.tasks[to];
+        let wait_s = self.facts.steps[from].wait_after_s;
         let Some(batch) = self.batch(plan, from, to) else { return Some(task.latest_start - wait_s) };
-        let (source, target) = (self.hours_of(&earlier)?, self.hours_of(&task)?);
+        let (source, target) = (self.hours_of(earlier)?, self.hours_of(task)?);
         let (start, mut end) = (target.offset(task.latest_start), i64::MAX);
         for (after_s, before_s) in handovers(earlier, task, batch) {
             end = end.min(source.offset(target.start_at(start + before_s)? - wait_s) + after_s);
@@ -137,9 +139,9 @@ impl<'t> Limits<'t> {
             return planned;
         };
 
-        let (order, k) = timing.positions.locate(t);
-        let own = &timing.book.orders[order].order;
-        let wait_s = if k + 1 == own.steps.len() { own.final_wait_s() } else { 0 };
+        let (order, _) = timing.positions.locate(t);
+        let is_last = t + 1 == timing.positions.route(order).end;
+        let wait_s = if is_last { timing.facts.orders[order].final_wait_s } else { 0 };
         let completion_by = self.completion_by[timing.positions.whole_order(order)];
         let by = self.end_by(plan, t).min(self.next_start[m as usize]).min(completion_by - wait_s);
 

@@ -153,12 +153,15 @@ impl Demands<'_> {
 impl Timing<'_> {
     /// Whether a task's times depend on more than its machine's working time.
     pub(super) fn has_demands(&self, t: usize) -> bool {
-        let step = self.step(t);
-        step.whole_cycles || !step.needs.is_empty()
+        self.facts.steps[t].has_demands
     }
 
     /// Whether a task may stand still while its machine works.
     pub(super) fn is_intermittent(&self, t: usize) -> bool {
+        if !self.has_demands(t) {
+            return false;
+        }
+
         let step = self.step(t);
         let mut tools = step.needs.iter().filter_map(|need| self.tool_index(t, &need.resource));
 

@@ -2,6 +2,7 @@
 
 use super::book::Book;
 use super::edit::Edit;
+use super::facts::Facts;
 use super::plan::{Held, Plan};
 use super::positions::Positions;
 use super::reach::Reach;
@@ -31,6 +32,8 @@ tables! {
         lines: Index<(MemberId, MachineId), Arc<[Held]>>,
         /// The structure of each stored book.
         positions: Index<MemberId, Arc<Positions>>,
+        /// What the passes read of it.
+        facts: Index<MemberId, Arc<Facts>>,
     }
 }
 
@@ -46,15 +49,24 @@ impl OwnImage {
 impl Tables {
     pub(super) fn put_book(&mut self, book: Arc<Book>) {
         self.positions.put(book.member.clone(), self.positions_of(&book));
+        self.facts.put(book.member.clone(), self.facts_of(&book));
         self.books.put(book.member.clone(), book);
     }
 
     /// From the index, unless the book is an edited copy.
     pub(super) fn positions_of(&self, book: &Book) -> Arc<Positions> {
-        let is_stored = self.books.get(&book.member).is_some_and(|stored| std::ptr::eq(&**stored, book));
-        let known = self.positions.get(&book.member).filter(|_| is_stored);
-
+        let known = self.positions.get(&book.member).filter(|_| self.is_stored(book));
         known.cloned().unwrap_or_else(|| Arc::new(Positions::of(book)))
+    }
+
+    /// Likewise.
+    pub(super) fn facts_of(&self, book: &Book) -> Arc<Facts> {
+        let known = self.facts.get(&book.member).filter(|_| self.is_stored(book));
+        known.cloned().unwrap_or_else(|| Arc::new(Facts::of(book)))
+    }
+
+    fn is_stored(&self, book: &Book) -> bool {
+        self.books.get(&book.member).is_some_and(|stored| std::ptr::eq(&**stored, book))
     }
 
     /// Stores the plan of a stored book, and returns the machines whose lines have changed.

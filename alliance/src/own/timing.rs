@@ -1,8 +1,9 @@
 //! What the times of a step depend on: earlier steps and orders, its pace and the clock.
 
-use super::book::Book;
+use super::book::{Book, Purchase};
+use super::facts::Facts;
 use super::hours::Hours;
-use super::order::OwnStep;
+use super::order::{OwnStep, batch_size};
 use super::plan::{Plan, Stage, Task};
 use super::positions::Positions;
 use crate::base::window::{TICK_S, Window, ceil_tick, floor_tick};
@@ -31,6 +32,7 @@ pub(super) enum Trigger {
 pub(super) struct Timing<'a> {
     pub(super) book: &'a Book,
     pub(super) positions: Arc<Positions>,
+    pub(super) facts: Arc<Facts>,
     /// By machine.
     pub(super) hours: Vec<Hours>,
     /// By machine: it was down until this entry, even if for longer than expected.
@@ -72,9 +74,9 @@ pub(super) fn pace_of(task: &Task, step: &OwnStep, hours: &Hours, at: i64) -> Pa
 }
 
 /// For each transfer batch from one task to the next: the first task's work after it, and the second's work before it.
-pub(super) fn handovers(from: Task, to: Task, batch: u32) -> impl Iterator<Item = (i64, i64)> {
+pub(super) fn handovers(from: &Task, to: &Task, batch: u32) -> impl Iterator<Item = (i64, i64)> {
     let share =
-        |task: Task, pieces: u32| floor_tick(task.run_s * i64::from(pieces) / i64::from(task.pieces.max(1)));
+        |task: &Task, pieces: u32| floor_tick(task.run_s * i64::from(pieces) / i64::from(task.pieces.max(1)));
     let in_stock = to.pieces.saturating_sub(from.pieces);
     // The pieces before a rest's own go to its step's first run.
     let taken = if to.is_rest { from.pieces.saturating_sub(to.pieces) } else { 0 };
@@ -119,19 +121,20 @@ impl Timing<'_> {
     /// The size of the batches that `from` hands to the task `to`, if they overlap.
     pub(super) fn batch(&self, plan: &Plan, from: usize, to: usize) -> Option<u32> {
         let task = &plan.tasks[from];
+        let step = Some(&self.facts.steps[from]).filter(|step| !step.waits_working_days)?;
+        let batch = batch_size(step.transfer_batch, task.pieces)?;
+
         let is_single = |t: usize| !self.positions.is_split(t) || plan.tasks[t].is_rest;
         let is_steady = |t: usize| is_single(t) && !self.is_intermittent(t);
         let is_next = self.positions.whole_task(from) + 1 == self.positions.whole_task(to);
-        let step = Some(self.step(from)).filter(|step| !step.waits_working_days)?;
-
-        step.batch_of(task.pieces).filter(|_| task.is_open() && is_next && is_steady(from) && is_steady(to))
+        (task.is_open() && is_next && is_steady(from) && is_steady(to)).then_some(batch)
     }
 
     /// When all pieces of a task are ready for the next step; None if it is unplanned.
     pub(super) fn ready_after(&self, plan: &Plan, t: usize) -> Option<i64> {
         let task = &plan.tasks[t];
         if task.stage != Stage::Bought {
-            return (task.end != 0).then(|| task.ready_at(self.step(t)));
+            return (task.end != 0).then(|| task.ready_after(self.facts.steps[t].wait_after_s));
         }
 
         // Steps that are bought in mid-route are as much later as the own work that feeds them.
@@ -152,14 +155,14 @@ impl Timing<'_> {
         let ready = self.ready_after(plan, from)?;
         let Some(batch) = self.batch(plan, from, to) else { return Some(ready) };
 
-        let earlier = plan.tasks[from];
-        let wait_s = self.step(from).wait_after_s();
-        let (source, target) = (self.hours_of(&earlier)?, self.hours_of(task)?);
+        let earlier = &plan.tasks[from];
+        let wait_s = self.facts.steps[from].wait_after_s;
+        let (source, target) = (self.hours_of(earlier)?, self.hours_of(task)?);
         let (end, mut start) = (source.offset(earlier.end), 0);
         if earlier.outside.expected_at != 0 {
             start = target.offset(earlier.outside.expected_at);
         }
-        for (after_s, before_s) in handovers(earlier, *task, batch) {
+        for (after_s, before_s) in handovers(earlier, task, batch) {
             let made_at = if after_s == 0 { earlier.end } else { source.end_at(end - after_s)? };
             start = start.max(target.offset(made_at + wait_s) - before_s);
         }
@@ -168,6 +171,10 @@ impl Timing<'_> {
 
     /// When an order's material and bought parts are there; None if a booking was cancelled, or it is on hold.
     pub(super) fn supplied_at(&self, plan: &Plan, order: usize) -> Option<i64> {
+        if let Some(at) = self.facts.orders[order].supplied_at {
+            return Some(at);
+        }
+
         let order = Some(&self.book.orders[order].order).filter(|order| !order.is_held())?;
         let mut bookings = order.links.iter().filter_map(|link| Some((link.booking?, i64::from(link.lag_s))));
         bookings
@@ -184,7 +191,7 @@ impl Timing<'_> {
     /// A bought order is as much later as the own work that feeds its booking.
     pub(super) fn completion(&self, plan: &Plan, order: usize) -> Option<i64> {
         let end = self.completion_as_booked(plan, order)?;
-        let Some(ships_at) = self.book.orders[order].final_purchase().and(self.shipments.get(&order)) else {
+        let Some(ships_at) = self.final_purchase(order).and(self.shipments.get(&order)) else {
             return Some(end);
         };
         let is_open = |t: &usize| plan.tasks[*t].is_open();
@@ -202,14 +209,20 @@ impl Timing<'_> {
         Some(end + ready - ships_at)
     }
 
+    fn final_purchase(&self, order: usize) -> Option<Purchase> {
+        self.facts.orders[order].has_purchase.then(|| self.book.orders[order].final_purchase())?
+    }
+
     fn completion_as_booked(&self, plan: &Plan, order: usize) -> Option<i64> {
-        let (record, route) = (&self.book.orders[order], &plan.tasks[self.positions.route(order)]);
-        if record.closed_at != 0 {
-            return Some(floor_tick(record.closed_at));
+        let facts = &self.facts.orders[order];
+        if facts.closed_at != 0 {
+            return Some(floor_tick(facts.closed_at));
         }
-        let last = match record.final_purchase() {
+
+        let route = &plan.tasks[self.positions.route(order)];
+        let last = match self.final_purchase(order) {
             Some(bought) => ceil_tick(plan.arrival(bought.booking)? + i64::from(bought.delivery_s)),
-            None => route.last()?.ready_at(record.order.steps.last()?),
+            None => route.last()?.ready_after(facts.final_wait_s),
         };
         let last = self.positions.sub_lots(self.positions.route(order)).try_fold(last, |at, t| {
             (plan.tasks[t].end != 0).then(|| at.max(plan.tasks[t].ready_at(self.step(t))))
@@ -294,7 +307,7 @@ impl Timing<'_> {
             self.earlier_steps(plan, t).next().filter(|from| plan.tasks[*from].stage == Stage::Running);
         if let Some(from) = feeding
             && let Some(batch) = self.batch(plan, from, t)
-            && let Some((_, before_s)) = handovers(plan.tasks[from], task, batch).last()
+            && let Some((_, before_s)) = handovers(&plan.tasks[from], &task, batch).last()
         {
             let arrives = plan.tasks[from].end + self.step(from).wait_after_s();
             task.end = task.end.max(hours.end_with_pauses(arrives, task.work_s() - before_s, task.setup_s));

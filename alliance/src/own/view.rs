@@ -193,13 +193,15 @@ impl State {
         let machines = book.machines.iter().zip(&plan.working);
         let hours =
             machines.map(|(machine, working)| Hours::new(&working.windows, pool(&machine.id))).collect();
-        let sites = book.sites.iter().filter(|_| positions.has_working_days);
+        let facts = self.own.facts_of(book);
+        let sites = book.sites.iter().filter(|_| facts.has_working_days);
 
         Timing {
             book,
             calendars: sites.map(|site| self.calendar(&site.plant)).collect(),
             follows_pieces: self.follows_own_pieces(),
             positions,
+            facts,
             hours,
             shipments,
             now: self.now,

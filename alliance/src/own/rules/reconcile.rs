@@ -290,7 +290,11 @@ impl State {
     }
 
     pub(super) fn retime_member(&mut self, member: &MemberId, impact: Impact) {
-        let Some((mut book, mut plan)) = self.own_rows(member) else { return };
+        // A plan that this entry has already copied is not copied again. It is out of its table
+        // until the end, so the steps below must read it from `plan`.
+        let Some(mut book) = self.own.books.get(member).cloned() else { return };
+        let Some(mut plan) = self.own.plans.take(member).map(Arc::unwrap_or_clone) else { return };
+
         self.assume_own_progress(&book, &mut plan);
         if let Some(rows) = self.without_false_starts(&book, &plan) {
             rows.store(Arc::make_mut(&mut book), &mut plan);

@@ -62,10 +62,13 @@ impl State {
         }
 
         let timing = self.own_timing(book, &plan);
+        let old_tasks = self.own.plans.was(member).into_iter().flat_map(|old| &old.tasks);
+        let were_running: Vec<&Task> = old_tasks.filter(|old| old.stage == Stage::Running).collect();
+
         let mut rests = Vec::new();
         for (t, task) in plan.tasks.iter().enumerate() {
             let Some((station, m)) = self.contested_station(book, task).zip(task.machine) else { continue };
-            let mut rest = self.rest_as_planned(member, station, task);
+            let mut rest = self.rest_as_planned(&were_running, station, task);
 
             let hours = Hours::new(&plan.working[m as usize].windows, self.firm_pool_time(station, &rest));
             let continued = timing.continued(&plan, t, &hours, Trigger::Events);
@@ -93,10 +96,8 @@ impl State {
     }
 
     /// What was known of a running step before this entry. Its window is still empty.
-    fn rest_as_planned(&self, member: &MemberId, station: &Arc<Station>, task: &Task) -> Rest {
-        let is_same =
-            |old: &&Task| (old.stage, old.machine, old.start) == (Stage::Running, task.machine, task.start);
-        let old = self.own.plans.was(member).and_then(|plan| plan.tasks.iter().find(is_same));
+    fn rest_as_planned(&self, were_running: &[&Task], station: &Arc<Station>, task: &Task) -> Rest {
+        let old = were_running.iter().find(|old| (old.machine, old.start) == (task.machine, task.start));
         let now = floor_tick(self.now);
 
         Rest {
