@@ -8,7 +8,7 @@ use millpool_solver::Mode;
 
 impl Pool {
     pub(crate) fn plant_of_mode(&self, mode: &Mode) -> &PlantId {
-        &self.stations[mode.machine].machine.plant
+        &self.station(mode.machine).machine.plant
     }
 
     /// Restricts the modes of a new order's operation; refused if none is left.
@@ -69,7 +69,7 @@ impl Pool {
         }
         if state.policy().fulfilment.is_some() {
             for mode in modes {
-                let station = &self.stations[mode.machine];
+                let station = self.station(mode.machine);
                 let Some(reviewed) = state.review_ends(order, &station.machine) else { continue };
                 let ready = if k == 0 { state.material_arrives(order, reviewed) } else { reviewed };
                 // `within_notice` would look for gaps before a start that notice alone explains.
@@ -99,8 +99,7 @@ impl Pool {
             return;
         }
         let place = lot.steps[k].place.as_ref();
-        let here =
-            place.and_then(|place| self.index(&place.machine)).map(|m| &self.stations[m].machine.plant);
+        let here = place.and_then(|place| self.index(&place.machine)).map(|m| &self.station(m).machine.plant);
         // Each plant would use material of its own.
         let is_supplied = k == 0 && state.chosen_supplies(lot).material;
         let material = match traveller {
@@ -123,7 +122,7 @@ impl Pool {
         let arrives = on_the_road.map_or(now, |leg| state.material_arrives(order, leg.sent_at));
         let job = traveller.and_then(|traveller| traveller.job_of(lot.id, k as u32));
         for mode in modes {
-            let machine = &self.stations[mode.machine].machine;
+            let machine = &self.station(mode.machine).machine;
             let reviewed = match job.filter(|job| job.was_offered && job.plant == machine.plant) {
                 Some(job) if job.stage == millpool_alliance::fulfilment::JobStage::Offered => {
                     job.review_by.max(now)

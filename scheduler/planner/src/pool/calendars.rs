@@ -1,5 +1,5 @@
 //! The solver's calendar of each machine. A search tries several cuts of own work, with and without overtime, and the next
-//! search mostly needs the same calendars. So the copies of a pool share the recent ones.
+//! search mostly needs the same calendars. So pools with the same epoch share the recent ones.
 
 use super::Pool;
 use millpool_alliance::Windows;
@@ -29,27 +29,46 @@ pub(super) struct Built {
 #[derive(Default)]
 pub(super) struct Recent(Mutex<Vec<Arc<Built>>>);
 
+/// The calendars of one source, each with the number of own steps before its cut; the oldest first.
+#[derive(Default)]
+pub(super) struct ByCut(Mutex<Vec<(usize, Arc<Built>)>>);
+
 impl Pool {
-    /// Gives a machine its calendar from a time on. Returns false if it has that calendar already.
-    pub(super) fn set_calendar(&mut self, m: usize, from: i64) -> bool {
-        let inputs = self.inputs(m, from);
-        if self.calendars[m].as_ref().is_some_and(|built| built.inputs == inputs) {
+    /// Gives a machine its calendar at the present cut. Returns false if it has that calendar already.
+    pub(super) fn set_calendar(&mut self, m: usize) -> bool {
+        let built = self.calendar_at_cut(m);
+        if self.calendars[m].as_ref().is_some_and(|present| Arc::ptr_eq(present, &built)) {
             return false;
         }
 
-        let built = self.recent_or_new(m, inputs);
         self.shop.machines[m].calendar = built.calendar.clone();
         self.calendars[m] = Some(built);
         true
     }
 
-    fn inputs(&self, m: usize, from: i64) -> Inputs {
+    fn calendar_at_cut(&self, m: usize) -> Arc<Built> {
+        let source = &self.sources[m];
+        let steps_before = source.steps_before(self.cut);
+        let mut known = source.calendars.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((_, built)) = known.iter().find(|(steps, _)| *steps == steps_before) {
+            return built.clone();
+        }
+
+        if known.len() == KEPT_MAX {
+            known.remove(0);
+        }
+        let built = self.recent_or_new(m, self.inputs(m));
+        known.push((steps_before, built.clone()));
+        built
+    }
+
+    fn inputs(&self, m: usize) -> Inputs {
         Inputs {
-            from,
+            from: self.sources[m].free_from,
             held: self.held_time(m),
             spare_overtime: self.spare_overtime(m),
-            open: self.stations[m].open.clone(),
-            teardowns: self.stations[m].teardowns().clone(),
+            open: self.station(m).open.clone(),
+            teardowns: self.station(m).teardowns().clone(),
         }
     }
 

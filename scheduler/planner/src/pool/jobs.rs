@@ -125,7 +125,7 @@ impl Pool {
             }
             None => self.tick_from(booking.ready_at()),
         };
-        let origin = before.and_then(|p| self.stations.get(*self.index.get(&p.machine)?));
+        let origin = before.and_then(|p| Some(self.station(self.index(&p.machine)?)));
         Some((
             first,
             solver::Job {
@@ -136,7 +136,7 @@ impl Pool {
                 tardiness_weight: state.policy().tardiness_fen_per_minute,
                 rejection_cost: None,
                 budget: self.budget_from(state, booking, first),
-                origin: origin.and_then(|s| self.plants.get(&s.machine.plant)).copied(),
+                origin: origin.and_then(|s| self.registry.plants.get(&s.machine.plant)).copied(),
                 ops,
                 ..solver::Job::default()
             },
@@ -152,9 +152,9 @@ impl Pool {
         let kept = |k: usize| {
             let step = &booking.steps[k];
             let place = step.place.as_ref().filter(|p| step.is_planned() && p.start >= self.from)?;
-            let m = *self.index.get(&place.machine)?;
+            let m = *self.registry.index.get(&place.machine)?;
             let operation = &booking.order.route[k];
-            let machine = &self.stations[m].machine;
+            let machine = &self.station(m).machine;
             let costed = price::reckon(operation, booking.order.quantity, machine);
             let (start, end) = (self.tick(place.start), self.tick(place.end));
             let fixed = solver::Fixed { machine: m, start };
@@ -172,7 +172,7 @@ impl Pool {
                 )],
                 ..solver::Job::default()
             };
-            let changeover_fen = self.stations[m].changeover_fen(place.changeover_s);
+            let changeover_fen = self.station(m).changeover_fen(place.changeover_s);
             let assignment = solver::Assignment { job: 0, op: 0, machine: m, start, end };
             Some(Kept { operation: k, job, assignment, cost_fen: costed.cost_fen + changeover_fen })
         };
@@ -181,14 +181,14 @@ impl Pool {
 
     /// Changeovers without work, each as a fixed job, because the next operation depends on its family.
     pub fn tooling(&self) -> Vec<Kept> {
-        let lines = self.stations.iter().enumerate();
+        let lines = self.sources.iter().map(|source| &source.station).enumerate();
         let all = lines.flat_map(|(m, station)| station.line.iter().map(move |o| (m, station, o)));
         all.filter(|(_, _, o)| o.purpose == Use::Tooling && o.phase == Phase::Planned && o.start >= self.from)
             .map(|(m, station, o)| {
                 let (start, end) = (self.tick(o.start), self.tick(o.end));
                 let work = o.work_s / TICK_S;
                 let op = solver::Op {
-                    family: self.families.get(&*o.family).copied().unwrap_or(0),
+                    family: self.registry.families.get(&*o.family).copied().unwrap_or(0),
                     splittable: o.splittable,
                     modes: vec![solver::Mode { machine: m, duration: work, ..solver::Mode::default() }],
                     fixed: Some(solver::Fixed { machine: m, start }),
@@ -227,8 +227,8 @@ impl Pool {
             notified.max(available_from(state, s))
         };
         if let (Freedom::Unfrozen, Some(place)) = (freedom, &step.place) {
-            let m = *self.index.get(&place.machine)?;
-            let station = &self.stations[m];
+            let m = *self.registry.index.get(&place.machine)?;
+            let station = self.station(m);
             // New work cannot start this early, so the step could not return if it moved. This also fixes work at an offline
             // plant, which works from its last dispatch list.
             if place.start < movable_from(station)
@@ -335,7 +335,7 @@ impl Pool {
         modes: Vec<solver::Mode>,
         fixed: Option<solver::Fixed>,
     ) -> solver::Op {
-        let family = self.families.get(&operation.setup_family).copied().unwrap_or(0);
+        let family = self.registry.families.get(&operation.setup_family).copied().unwrap_or(0);
         let wait = operation.wait_after_s() / TICK_S;
         solver::Op { family, splittable: operation.splittable, wait, modes, fixed, ..solver::Op::default() }
     }
@@ -343,10 +343,10 @@ impl Pool {
     /// An operation on machine `m`, from the first tick on. `operation` has the planned times, and `costed` the stated ones.
     fn mode(&self, m: usize, order: &Order, operation: &Operation, costed: &Reckoned) -> solver::Mode {
         let work_s = match order.options {
-            Some(_) => price::reckon_given(operation, order.quantity, &self.stations[m].machine, 0).work_s,
+            Some(_) => price::reckon_given(operation, order.quantity, &self.station(m).machine, 0).work_s,
             None => costed.work_s,
         };
-        let pieces = Pieces::of(operation, order.quantity, &self.stations[m].machine);
+        let pieces = Pieces::of(operation, order.quantity, &self.station(m).machine);
         solver::Mode {
             machine: m,
             duration: work_s / TICK_S,
@@ -364,19 +364,21 @@ impl Pool {
 
     fn modes(&self, order: &Order, k: usize, earliest: impl Fn(&Station) -> i64) -> Vec<solver::Mode> {
         let (operation, planned) = (&order.route[k], order.planned(k));
-        let family = self.families.get(&operation.setup_family).copied();
-        let Some(capable) = self.capable.get(&(operation.class, family)) else { return Vec::new() };
+        let family = self.registry.families.get(&operation.setup_family).copied();
+        let Some(capable) = self.registry.capable.get(&(operation.class, family)) else { return Vec::new() };
         let takes_material = self.takes_material(order);
         let can =
             |s: &Station| !s.open.is_empty() && eligibility::eligible_otherwise(order, operation, &s.machine);
         capable
             .iter()
-            .filter(|(m, _)| takes_material(m) && can(&self.stations[*m]))
+            .filter(|(m, _)| takes_material(m) && can(self.station(*m)))
             .map(|&(m, longest)| {
-                let s = &self.stations[m];
+                let s = self.station(m);
                 let costed = price::reckon_given(operation, order.quantity, &s.machine, longest);
-                let carbon =
-                    price::machine_grams(costed.energy_or_estimate_wh(self.assumed_power_w[m]), self.grid[m]);
+                let carbon = price::machine_grams(
+                    costed.energy_or_estimate_wh(self.registry.assumed_power_w[m]),
+                    self.registry.grid[m],
+                );
                 solver::Mode {
                     carbon,
                     earliest: self.tick_from(earliest(s)),
@@ -408,7 +410,7 @@ impl Pool {
         let mut left = price_fen;
         for (k, operation) in booking.order.route.iter().enumerate().take(first) {
             let machine = &booking.steps[k].place.as_ref()?.machine;
-            let station = &self.stations[*self.index.get(machine)?];
+            let station = self.station(*self.registry.index.get(machine)?);
             let costed = price::reckon(operation, booking.order.quantity, &station.machine);
             left -= charge(&costed) + state.supplies_fen_at(booking, k, &station.machine.plant).unwrap_or(0);
             if let Some(Some(before)) = k.checked_sub(1).map(|p| booking.steps[p].place.as_ref()) {

@@ -37,7 +37,7 @@ impl Pool {
                 let found: Vec<solver::Placement> = search(&sooner).into_iter().collect();
                 let mut is_valid = true;
                 for (k, step) in found.iter().flat_map(|placement| placement.steps.iter().enumerate()) {
-                    let station = &self.stations[step.machine];
+                    let station = self.station(step.machine);
                     let window = Window::new(self.second(step.start), self.second(step.end));
                     let hit = station.too_soon(state.now()).filter(|soon| soon.overlaps(&window));
                     let Some(after) = hit.map(|soon| soon.end).max() else { continue };
@@ -59,7 +59,7 @@ impl Pool {
         let mut sooner: Option<solver::Job> = None;
         for (k, op) in job.ops.iter().enumerate() {
             for (at, mode) in op.modes.iter().enumerate() {
-                let station = &self.stations[mode.machine];
+                let station = self.station(mode.machine);
                 // A start that is late for another reason than notice stays as it is.
                 if station.notices.is_empty()
                     || mode.earliest > self.tick(ceil_tick(new_work_from(state, station)))
@@ -79,7 +79,7 @@ impl Pool {
     /// The start of the first gap at or after `from` that has enough open time for `mode`, between planned work and time
     /// that is too soon.
     fn first_gap(&self, state: View<'_>, mode: &solver::Mode, from: i64) -> solver::Tick {
-        let station: &Station = &self.stations[mode.machine];
+        let station: &Station = self.station(mode.machine);
         let clear_from = ceil_tick(station.notice_ends(state.now()).max(from));
         let near = station.line.iter().map(|o| o.window()).take_while(|w| w.start < clear_from);
         let gaps = Windows::union([Window::new(from, clear_from)])

@@ -18,9 +18,9 @@ impl Pool {
     /// Moves the cut.
     pub(crate) fn hold_own_work(&mut self, cut: i64) {
         if std::mem::replace(&mut self.cut, cut) != cut {
-            for m in 0..self.stations.len() {
+            for m in 0..self.sources.len() {
                 if self.has_own_work(m) {
-                    self.replace(m, self.stations[m].clone());
+                    self.load_calendar(m);
                 }
             }
         }
@@ -29,19 +29,19 @@ impl Pool {
     /// Moves the cut on some machines. The others must not be used afterwards.
     pub(crate) fn cut_own_work(&mut self, cut: i64, machines: &[usize]) {
         let old = std::mem::replace(&mut self.cut, cut);
-        let steps_before = |line: &[Held], cut: i64| line.partition_point(|held| held.planned.start < cut);
-        let differs = |line: &[Held]| steps_before(line, old) != steps_before(line, cut);
 
         for &m in machines.iter().filter(|_| old != cut) {
-            if self.has_own_work(m) && self.own[m].as_deref().is_some_and(differs) {
-                self.replace(m, self.stations[m].clone());
+            let source = &self.sources[m];
+            if self.has_own_work(m) && source.steps_before(old) != source.steps_before(cut) {
+                self.load_calendar(m);
             }
         }
     }
 
     /// The cuts that may suit an order on these machines; at least one.
     pub(crate) fn cuts(&self, state: View<'_>, order: &Order, machines: &[usize]) -> Vec<i64> {
-        let last_starts = machines.iter().filter_map(|m| Some(self.own[*m].as_ref()?.last()?.planned.start));
+        let last_starts =
+            machines.iter().filter_map(|m| Some(self.sources[*m].own.as_ref()?.last()?.planned.start));
         let Some(last_start) = last_starts.max() else { return vec![state.own_cut()] };
         let arrives = state.material_arrives(order, state.now());
         let first = state.own_cut().max(order.ready_at(arrives)).max(arrives);
@@ -85,25 +85,25 @@ impl Pool {
 
     /// The machines with own work that are of a class on an order's route.
     fn with_own_work_for(&self, order: &Order) -> Vec<usize> {
-        let is_on_route = |m: usize| order.route.iter().any(|it| it.class == self.stations[m].machine.class);
-        (0..self.stations.len()).filter(|m| self.has_own_work(*m) && is_on_route(*m)).collect()
+        let is_on_route = |m: usize| order.route.iter().any(|it| it.class == self.station(m).machine.class);
+        (0..self.sources.len()).filter(|m| self.has_own_work(*m) && is_on_route(*m)).collect()
     }
 
     /// Whether a machine is lent, and has own work.
     fn has_own_work(&self, m: usize) -> bool {
-        self.own[m].as_ref().is_some_and(|line| !line.is_empty()) && !self.stations[m].open.is_empty()
+        self.sources[m].own.as_ref().is_some_and(|line| !line.is_empty()) && !self.station(m).open.is_empty()
     }
 
     /// Whether a machine's station and own work are those of `state`.
     pub(super) fn is_current(&self, state: View<'_>, m: usize, station: &Arc<Station>) -> bool {
         let address = |line: &Arc<[Held]>| Arc::as_ptr(line).cast::<()>();
-        Arc::ptr_eq(&self.stations[m], station)
-            && self.own[m].as_ref().map(address) == state.own_line(station).map(address)
+        Arc::ptr_eq(self.station(m), station)
+            && self.sources[m].own.as_ref().map(address) == state.own_line(station).map(address)
     }
 
     /// The time that own orders hold on a machine, if it has any.
     pub(super) fn held_time(&self, m: usize) -> Option<Windows> {
-        let line = self.own[m].as_ref().filter(|line| !line.is_empty())?;
-        Some(held_time(line, &self.stations[m], self.cut))
+        let line = self.sources[m].own.as_ref().filter(|line| !line.is_empty())?;
+        Some(held_time(line, self.station(m), self.cut))
     }
 }

@@ -27,7 +27,7 @@ impl Pool {
         }
         let mut prices = BTreeMap::new();
         modes.retain_mut(|mode| {
-            let station = &self.stations[mode.machine];
+            let station = self.station(mode.machine);
             let plant = &station.machine.plant;
             let Some(priced) = prices.entry(plant).or_insert_with(|| state.listed_supplies(order, k, plant))
             else {
