@@ -10,7 +10,8 @@ import { load, save } from '../../lib/storage';
 import { joined } from '../../lib/text';
 import { usePlant } from '../plants/chosen';
 
-const NAMED_MAX = 3;
+/** More would push the next action off a phone's first screen. */
+const NAMED_MAX = 2;
 
 /** The unstarted jobs that the plant's answer or standing rule has accepted, the newest first. */
 function wonJobs(todos: Todo[]): PlantJob[] {
