@@ -61,9 +61,10 @@ test('setup and the public pages', async ({ page, start }) => {
   await visit(page, '/purchases/new');
   await page.getByLabel('Quantity').fill('37');
   await people.updatePerson({ requestId: id(), login: BUYER, action: PersonAction.SIGN_OUT });
-  await visit(page, '/purchases');
+  // The buyer returns to the tab, which reads its data again.
+  await page.evaluate(() => dispatchEvent(new Event('visibilitychange')));
   await expect(page.getByRole('dialog', { name: 'Sign in again' })).toBeVisible();
-  await visit(page, '/purchases/new');
+  await expect(page.getByLabel('Quantity')).toHaveValue('37');
   await audit(page, 'sign-in-again', 'buyer /purchases/:id', page.getByRole('dialog', { name: 'Sign in again' }));
 });
 
