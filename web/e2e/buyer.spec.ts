@@ -225,6 +225,7 @@ test('a breakdown raises the at-risk alert, and the list can be searched and exp
   await startPurchase(page);
   await page.getByRole('alert').getByRole('link', { name: 'See why' }).click();
   await expect(page.getByRole('heading', { name: 'What would help' })).toBeVisible();
+  await expect(page.locator('.at-risk').getByText(/completes .* after its/)).toHaveText([/after its promise/]);
   await expect(page.getByText('Machine breakdown', { exact: true })).toBeVisible();
 
   await addPerson(cluster, 'auditor@alliance.example', Role.AUDITOR);

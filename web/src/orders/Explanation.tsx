@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import { useCatalogue } from '../api/catalogue';
 import { clientOf } from '../api/client';
 import type { Order } from '../gen/millpool/v1/booking_pb';
+import type { TypedMessage } from '../gen/millpool/v1/message_pb';
 import { PlanService } from '../gen/millpool/v1/plan_pb';
 import { useT } from '../i18n';
 import { useServerText } from '../i18n/server';
@@ -23,6 +24,11 @@ interface Props {
   remedy?: ReactNode;
 }
 
+/** A missed promise says enough, so the missed due date is then left out. */
+function isRedundant(reason: TypedMessage | undefined, all: TypedMessage[]): boolean {
+  return reason?.id === 'note-late' && all.some(({ id }) => id === 'explain-after-promise');
+}
+
 /** Why a booking or an order is late or cannot be placed, and what would help. */
 export default function Explanation({ about, version, remediesOnly, remedy }: Props): ReactNode {
   const [t, format, server, names] = [useT(), useFormat(), useServerText(), useCatalogue()];
@@ -37,9 +43,11 @@ export default function Explanation({ about, version, remediesOnly, remedy }: Pr
         <div className="explanation">
           {!remediesOnly && (
             <ul>
-              {reasons.map((reason, index) => (
-                <li key={reason}>{server.text(reason, typedReasons[index])}</li>
-              ))}
+              {reasons.map((reason, index) =>
+                isRedundant(typedReasons[index], typedReasons) ? null : (
+                  <li key={reason}>{server.text(reason, typedReasons[index])}</li>
+                ),
+              )}
               {obstacles.map((obstacle, index) => (
                 <li key={index}>{obstacleText(obstacle, t, names)}</li>
               ))}
