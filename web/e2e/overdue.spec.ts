@@ -88,4 +88,7 @@ test('parts that are made and not sent are late everywhere, and are not billed',
 
   await openAs(page, cluster, OPERATOR, '/insights');
   await expect(page.getByRole('link', { name: '1 at risk' })).toBeVisible();
+  await expect(page.getByRole('group', { name: 'Pool orders on time' })).toHaveText(
+    /time0 \/ 1As promised · 1 at risk$/,
+  );
 });

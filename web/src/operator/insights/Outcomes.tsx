@@ -5,15 +5,16 @@ import { Link } from 'react-router';
 import type { OwnPunctuality, PlantEarnings } from '../../gen/millpool/v1/insight_pb';
 import type { PromiseCount } from '../../gen/millpool/v1/learning_pb';
 import type { MachineWeeks } from '../../gen/millpool/v1/own_work_pb';
-import type { PlanSummary } from '../../gen/millpool/v1/plan_pb';
 import { type Translate, useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
+import { joined } from '../../lib/text';
 import { useMachineLoad } from '../../own/api';
 import { totalOf, utilisationOf } from '../../own/load/totals';
 import { type Figure, Figures } from '../../ui/Figures';
 import { Loaded } from '../../ui/Loaded';
 import { Section } from '../../ui/Section';
-import { useInsights, usePlanSummary, usePromiseHistory } from './api';
+import { useInsights, usePromiseHistory, usePunctuality } from './api';
+import type { Punctuality } from './punctuality';
 
 type Format = ReturnType<typeof useFormat>;
 
@@ -27,7 +28,7 @@ function utilisation(machines: MachineWeeks[], t: Translate, format: Format): Fi
   return {
     label: t('Utilisation', '设备利用率'),
     value: `${percent(alone)} → ${percent(withPool)}`,
-    note: t('Without and with the pool', '不含联盟订单 → 含联盟订单'),
+    note: t('Own work alone, and with pool work', '仅自有任务 → 加上联盟任务'),
   };
 }
 
@@ -62,19 +63,19 @@ function ownOrders(own: OwnPunctuality | undefined, t: Translate, format: Format
   };
 }
 
-function poolOrders(summary: PlanSummary | undefined, t: Translate, format: Format): Figure {
+function poolOrders(punctuality: Punctuality | undefined, t: Translate, format: Format): Figure {
   const label = t('Pool orders on time', '联盟订单可按期');
-  if (!summary) return { label, value: '–' };
+  if (!punctuality) return { label, value: '–' };
 
-  const { bookingsOpen, bookingsAtRisk, bookingsInDoubt } = summary;
+  const { onTime, tight, atRisk } = punctuality;
   return {
     label,
-    value: `${format.number(bookingsOpen - bookingsAtRisk)} / ${format.number(bookingsOpen)}`,
+    value: `${format.number(onTime)} / ${format.number(onTime + atRisk)}`,
     note: (
       <>
-        {t('As promised', '对照承诺交期')}
-        {bookingsInDoubt > 0 && t(`; ${bookingsInDoubt} tight`, `，${bookingsInDoubt} 个偏紧`)}{' '}
-        {bookingsAtRisk > 0 && <Link to="/orders">{t(`${bookingsAtRisk} at risk`, `${bookingsAtRisk} 个有风险`)}</Link>}
+        {joined(t('As promised', '对照承诺交期'), tight > 0 && t(`${tight} tight`, `${tight} 个偏紧`))}
+        {atRisk > 0 && ' · '}
+        {atRisk > 0 && <Link to="/orders">{t(`${atRisk} at risk`, `${atRisk} 个有风险`)}</Link>}
       </>
     ),
   };
@@ -97,7 +98,7 @@ export function Planned(): ReactNode {
   const format = useFormat();
   const load = useMachineLoad('', 1);
   const insights = useInsights();
-  const summary = usePlanSummary().data;
+  const punctuality = usePunctuality().data;
 
   return (
     <>
@@ -110,7 +111,7 @@ export function Planned(): ReactNode {
       </Section>
       <Section title={t('Planned: open orders', '计划：在制订单')}>
         <Loaded query={insights}>
-          {(data) => <Figures figures={[ownOrders(data.ownOrders, t, format), poolOrders(summary, t, format)]} />}
+          {(data) => <Figures figures={[ownOrders(data.ownOrders, t, format), poolOrders(punctuality, t, format)]} />}
         </Loaded>
       </Section>
     </>
