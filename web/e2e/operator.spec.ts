@@ -72,7 +72,7 @@ test.afterAll(() => cluster.stop());
 test('the chart zooms and pans by mouse, buttons and touch', async ({ page }) => {
   await openChart(page);
   await expect(page.getByRole('group', { name: 'At risk' }).locator('strong')).toHaveText('1');
-  await expect(page.getByRole('group', { name: 'At risk' })).toContainText('1 late');
+  await expect(page.getByRole('group', { name: 'At risk' })).toHaveText('At risk 1 (1 late)');
   const changes = async (key: string, sign: number, action: () => Promise<unknown>) => {
     const before = await frame(page, key);
     await action();
@@ -184,7 +184,7 @@ test('refused demand is counted by class and reason', async ({ page }) => {
   await quote({ reference: 'PO-PUNCH', route: [step('wire-edm', 900)] });
   await expect(quote({ budgetFen: 100n })).rejects.toThrow();
   await openAs(page, cluster, OPERATOR, '/insights?tab=cost');
-  await expect(page.getByRole('region', { name: 'Cost and lower bound' })).toBeVisible();
+  await expect(page.getByRole('region', { name: 'Score and lower bound' })).toBeVisible();
   await page.getByText('Refused demand and lost hours').click();
   await expect(page.getByText(/Counted since .*count once in 5 minutes/)).toBeVisible();
   await expect(rowOf(page, 'Wire EDM').getByRole('cell')).toHaveText(['Wire EDM', /No suitable machine/, '2', '10.7']);

@@ -142,6 +142,18 @@ function drawOutage(pen: Pen, [x, y, width, height]: Box): void {
   pen.restore();
 }
 
+function drawOutageLabel(pen: Pen, view: Viewport, [x, y, width, height]: Box, text: string): void {
+  pen.font = `11px ${FAMILY}`;
+  const left = Math.max(x, view.labelWidth) + 2 * LABEL_INSET;
+  const length = labelWidthOf(pen, text) + 2 * LABEL_INSET;
+  if (height < DETAILED_ROW || left + length > x + width) return;
+
+  const middle = Math.round(y + height / 2);
+  fill(pen, INK.open, left, middle - DETAILED_ROW / 2, length, DETAILED_ROW);
+  pen.fillStyle = INK.alarm;
+  pen.fillText(text, left + LABEL_INSET, middle + 1);
+}
+
 /** A dot on the corner at which a pinned bar starts. */
 function drawPin(pen: Pen, [x, y]: Box): void {
   [pen.fillStyle, pen.strokeStyle, pen.lineWidth] = [INK.text, INK.open, 1];
@@ -317,7 +329,10 @@ export function draw(pen: Pen, view: Viewport, scene: Scene, moved?: Bar): numbe
   fill(pen, INK.open, 0, 0, view.width, view.height);
   drawBackground(pen, view, rows, [...major, ...minor]);
   for (const [index, { outage }] of rows) {
-    if (outage && overlaps(view, outage)) drawOutage(pen, boxOf(view, outage, index, 0));
+    if (!outage || !overlaps(view, outage)) continue;
+    const box = boxOf(view, outage, index, 0);
+    drawOutage(pen, box);
+    drawOutageLabel(pen, view, box, scene.t('Machine down', '故障停机'));
   }
   pen.fillStyle = INK.changeover;
   for (const [index, row] of rows) {

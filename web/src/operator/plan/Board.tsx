@@ -8,7 +8,7 @@ import { useParam } from '../../lib/useParam';
 import { Loading } from '../../ui/Loaded';
 import { namer, useMachines, usePlants } from '../data';
 import { Gantt } from './Gantt';
-import { buildModel, loadsOf, type PlanData } from './model';
+import { buildModel, loadsOf, outagesOf, type PlanData } from './model';
 import { captioner } from './names';
 
 const PlanTable = lazy(() => import('./PlanTable'));
@@ -50,6 +50,12 @@ export function Board({ data }: { data: PlanData }): ReactNode {
     if (lacksNames) void Promise.all([refetchPlants(), refetchMachines()]);
   }, [lacksNames, refetchPlants, refetchMachines]);
 
+  // A breakdown shows in the plan before the machines are next read.
+  const disturbedAtS = data.plan.lastDisturbance?.atS;
+  useEffect(() => {
+    if (disturbedAtS) void refetchMachines({ cancelRefetch: false });
+  }, [disturbedAtS, refetchMachines]);
+
   const names = useMemo(
     () => ({ plant: namer(plants), machine: namer(machines), machineClass: catalogue.className }),
     [plants, machines, catalogue],
@@ -57,8 +63,8 @@ export function Board({ data }: { data: PlanData }): ReactNode {
   // Rows must not change places while somebody reads them.
   const [loads] = useState(() => loadsOf(data.plan, nowS()));
   const model = useMemo(
-    () => buildModel(data, { plant, machineClass, booking }, names, loads),
-    [data, plant, machineClass, booking, names, loads],
+    () => buildModel(data, { plant, machineClass, booking }, names, loads, outagesOf(machines ?? [], nowS())),
+    [data, plant, machineClass, booking, names, loads, machines],
   );
   const options = useMemo(() => {
     const of = (ids: string[], name: (id: string) => string): FilterProps['options'] =>

@@ -26,9 +26,14 @@ export function Headline({ summary }: { summary: PlanSummary }): ReactNode {
       <Figure label={t('Open bookings', '在制订单')} value={format.number(bookingsOpen)} />
       <Figure label={t('Machine hours', '已排机时')} value={format.number(Number(bookedS) / HOUR_S)} />
       <Figure label={t('At risk', '交期有风险')} value={format.number(bookingsAtRisk)}>
-        {bookingsAtRisk > 0 && <Link to="/orders">{causes}</Link>}
+        {bookingsAtRisk > 0 && (
+          <>
+            (<Link to="/orders">{causes}</Link>)
+          </>
+        )}
       </Figure>
       {bookingsInDoubt > 0 && <Figure label={t('Tight', '交期偏紧')} value={format.number(bookingsInDoubt)} />}
+      <span>{t('Plants’ own work is private, and not drawn', '各厂自有任务保密，图中不显示')}</span>
     </div>
   );
 }

@@ -1,7 +1,8 @@
 import { create } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
+import { MachineSchema, MachineState } from '../../gen/millpool/v1/capacity_pb';
 import { GetPlanResponseSchema } from '../../gen/millpool/v1/plan_pb';
-import { buildModel, loadsOf } from './model';
+import { buildModel, loadsOf, type Outages, outagesOf } from './model';
 
 const open = [{ startS: 0n, endS: 900n }];
 const plan = create(GetPlanResponseSchema, {
@@ -17,11 +18,11 @@ const plan = create(GetPlanResponseSchema, {
   ],
 });
 
-function modelOf(plant: string, shown = plan) {
+function modelOf(plant: string, shown = plan, outages: Outages = new Map()) {
   const data = { plan: shown, fromS: 0, atRisk: new Set<string>(), held: new Set<string>() };
   const names = { plant: String, machine: String, machineClass: String };
 
-  return buildModel(data, { plant, machineClass: '', booking: '' }, names, loadsOf(shown, 0));
+  return buildModel(data, { plant, machineClass: '', booking: '' }, names, loadsOf(shown, 0), outages);
 }
 
 const rowsOf = (plant: string) => modelOf(plant).rows.map(({ name }) => name);
@@ -46,6 +47,22 @@ test('a bar is named by its part, its reference or its id, and pauses while its 
   expect(withPart.labels).toEqual(['输入轴 127-01 · PO-7', '输入轴 127-01', '输入轴…', '输入…']);
   expect([withReference.labels[0], withNeither.labels[0]]).toEqual(['P-8', 'b3']);
   expect(withPart.pauses).toEqual([{ start: 900, end: 2000 }]);
+});
+
+test('a broken machine is marked until its repair, or until now if that is overdue', () => {
+  const broken = { down: true, state: MachineState.MAINTENANCE, stateSinceS: 100n };
+  const machines = [
+    create(MachineSchema, { id: 'mill', ...broken, downUntilS: 800n }),
+    create(MachineSchema, { id: 'grinder', ...broken, downUntilS: 200n }),
+    create(MachineSchema, { id: 'lathe' }),
+  ];
+
+  const marked = modelOf('', plan, outagesOf(machines, 300)).rows.filter(({ outage }) => outage);
+
+  expect(marked.map(({ name, outage }) => [name, outage])).toEqual([
+    ['mill', { start: 100, end: 800 }],
+    ['grinder', { start: 100, end: 300 }],
+  ]);
 });
 
 test('work that runs over the end of a shift is not a pause', () => {

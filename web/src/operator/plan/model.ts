@@ -5,6 +5,7 @@ import { type Bar, type BarState, type Model, type Row, type Span, spanOf } from
 import { pausesIn } from '../../gantt/pauses';
 import { FIRST_SPAN_S } from '../../gantt/viewport';
 import { OperationState } from '../../gen/millpool/v1/booking_pb';
+import { type Machine, MachineState } from '../../gen/millpool/v1/capacity_pb';
 import type { GetPlanResponse, Optimisation, PlanEntry, PlanRow } from '../../gen/millpool/v1/plan_pb';
 import { captioner } from './names';
 
@@ -15,6 +16,9 @@ export interface PlanData {
   atRisk: Set<string>;
   held: Set<string>;
 }
+
+/** When machines are down, by their ids. */
+export type Outages = Map<string, Span>;
 
 export interface Filter {
   plant: string;
@@ -76,11 +80,27 @@ export function loadsOf({ entries }: GetPlanResponse, nowS: number): Map<string,
   return loads;
 }
 
+/** A machine whose repair is overdue is still down now. */
+export function outagesOf(machines: Machine[], nowS: number): Outages {
+  const outageOf = ({ state, stateSinceS, downUntilS }: Machine): Span => ({
+    start: state === MachineState.MAINTENANCE ? Number(stateSinceS) : nowS,
+    end: Math.max(Number(downUntilS), nowS),
+  });
+
+  return new Map(machines.filter(({ down }) => down).map((machine) => [machine.id, outageOf(machine)]));
+}
+
 /**
  * The machines that pass the filter, grouped by plant, the busiest by `loads` first. A booking filter keeps the machines that
  * work on it. A machine that is neither lent nor booked shows only under its plant's filter.
  */
-export function buildModel(data: PlanData, filter: Filter, names: Namers, loads: Map<string, number>): Model {
+export function buildModel(
+  data: PlanData,
+  filter: Filter,
+  names: Namers,
+  loads: Map<string, number>,
+  outages: Outages,
+): Model {
   const placed = data.plan.entries.filter((entry) => entry.assignment);
   const entries = grouped(placed, (entry) => entry.machineId);
   const changeovers = grouped(data.plan.changeovers, (changeover) => changeover.machineId);
@@ -110,6 +130,7 @@ export function buildModel(data: PlanData, filter: Filter, names: Namers, loads:
         plantName,
         machines: 0,
         open,
+        outage: outages.get(machine.machineId),
         changeovers: (changeovers.get(machine.machineId) ?? []).map(({ window }) => spanOf(window)),
         bars: (entries.get(machine.machineId) ?? []).map((entry) =>
           barOf(entry, data, rows.length, open, captionsOf(entry.bookingId)),
