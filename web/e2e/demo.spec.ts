@@ -83,6 +83,7 @@ test('each scene signs in as its role, and shows before and after', async ({ pag
   await button(page, 'Add a rush order').click();
   await button(dialog, 'Book it as a rush order').click();
   await expect(cells('Machines')).toHaveText(['1', '2']);
+  await expect(dialog).toContainText(/The cheapest single machine asks ¥3,6\d\d\.\d\d, by /);
   await expect(cells('Other orders on time')).toHaveText(['1 / 1', '1 / 1']);
   const { bookings } = await cluster.client(BookingService).listBookings({});
   expect(bookings.map(({ buyer }) => buyer)).toEqual(['visitor', 'visitor']);

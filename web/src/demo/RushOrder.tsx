@@ -40,16 +40,43 @@ function housings(days: number, machinesMax: number): Order {
   });
 }
 
-async function quoteOrdinary(): Promise<Option | null> {
+/** The order's quotes on one machine. */
+interface Ordinary {
+  fastest: Option;
+  cheapest: Option;
+}
+
+async function quoteOrdinary(): Promise<Ordinary | null> {
   const { options } = await bookingService.quote({ order: housings(14, 1) }, AS_BUYER);
-  return options.find(({ bestFor }) => bestFor.includes(Objective.FASTEST)) ?? null;
+  const fastest = options.find(({ bestFor }) => bestFor.includes(Objective.FASTEST));
+  const cheapest = options.find(({ bestFor }) => bestFor.includes(Objective.CHEAPEST));
+
+  return fastest && cheapest ? { fastest, cheapest } : null;
 }
 
 function machineCount(assignments: Assignment[]): string {
   return `${new Set(assignments.map(({ machineId }) => machineId)).size}`;
 }
 
-function Scene({ others, ordinary }: { others: Booking[]; ordinary: Option }): ReactNode {
+/** Says why the fastest machine can cost more than several others. */
+function Rates({ cheapest }: { cheapest: Option }): ReactNode {
+  const t = useT();
+  const format = useFormat();
+  const price = format.money(cheapest.price!.totalFen);
+  const date = format.dateTime(cheapest.promisedByS);
+
+  return (
+    <div className="small-print">
+      {t(
+        `Each machine has its own hourly rate, so a split can cost less than the fastest machine. The cheapest single machine asks ${price}, by ${date}.`,
+        `各台设备的机时单价不同，所以拆单可能比最快的单台设备便宜。最便宜的单台设备报价 ${price}，交期 ${date}。`,
+      )}
+    </div>
+  );
+}
+
+function Scene({ others, ordinary }: { others: Booking[]; ordinary: Ordinary }): ReactNode {
+  const { fastest, cheapest } = ordinary;
   const t = useT();
   const format = useFormat();
   const [order] = useState(() => housings(3, 8));
@@ -74,22 +101,23 @@ function Scene({ others, ordinary }: { others: Booking[]; ordinary: Option }): R
         rows={[
           [
             t('Promised by', '承诺交期'),
-            format.dateTime(ordinary.promisedByS),
+            format.dateTime(fastest.promisedByS),
             rushed ? format.dateTime(rushed.promise!.byS) : '–',
           ],
           [
             t('Price', '价格'),
-            format.money(ordinary.price!.totalFen),
+            format.money(fastest.price!.totalFen),
             rushed ? format.money(rushed.promise!.price!.totalFen) : '–',
           ],
           [
             t('Machines', '设备台数'),
-            machineCount(ordinary.assignments),
+            machineCount(fastest.assignments),
             rushed ? machineCount(rushed.assignments) : '–',
           ],
           [t('Other orders on time', '其他订单可按期'), onTime(others), after ? onTime(after) : '–'],
         ]}
       />
+      <Rates cheapest={cheapest} />
       <ProblemAlert problem={rush.problem} />
       {rushed ? (
         <LinkButton to={`/plan?booking=${rushed.id}`}>{t('Show it on the plan', '在排产图中查看')}</LinkButton>
