@@ -3,12 +3,15 @@
 use crate::{names, visitor};
 use futures::future::{join_all, try_join_all};
 use millpool_cli::client::{Client, ClientError, ErrorKind};
-use millpool_demo::alliance::{Alliance, BUYER_NAMES, BUYERS};
+use millpool_demo::alliance::{Alliance, BUYER_NAMES, BUYERS, DAY_S};
 use millpool_demo::checks::Fault;
 use millpool_demo::clock::AllianceClock;
 use millpool_demo::cluster::Cluster;
 use millpool_demo::spreadsheets;
-use millpool_proto::v1::{self, AccountKind, ActRequest, Action, Cargo, ReviewRule, Todo, TodoKind};
+use millpool_proto::v1::{
+    self, AccountKind, ActRequest, Action, Cargo, MachineClass, ReviewRule, Todo, TodoKind,
+};
+use std::collections::BTreeSet;
 use std::time::Duration;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
@@ -21,6 +24,26 @@ const AHEAD_S: i64 = 2 * 3600;
 const AT_ONCE: usize = 5;
 /// The lines that a company reads in one turn.
 const LINES: u32 = 20;
+/// A job is declined only if it ends this long before its promise, so another plant has the time.
+const SPARE_S: i64 = 4 * DAY_S;
+
+/// The ids of the lathes and mills. Most plants have some, so their work can go elsewhere.
+struct CommonMachines(BTreeSet<String>);
+
+impl CommonMachines {
+    fn of(alliance: &Alliance) -> Self {
+        let is_common = |it: &&v1::Machine| matches!(it.class(), MachineClass::Lathe | MachineClass::Mill);
+        Self(alliance.machines.iter().filter(is_common).map(|it| it.id.clone()).collect())
+    }
+
+    /// Whether another plant can take a job in time.
+    fn can_replace(&self, job: &v1::PlantJob) -> bool {
+        let is_movable = |step: &v1::Assignment| {
+            self.0.contains(&step.machine_id) && step.end_s > 0 && step.end_s + SPARE_S <= job.promised_by_s
+        };
+        !job.assignments.is_empty() && job.assignments.iter().all(is_movable)
+    }
+}
 
 /// Names the buyers, and gives every company its address. Every fifth plant reviews jobs above 1,500 CNY.
 pub(crate) async fn register(
@@ -63,6 +86,8 @@ pub(crate) fn start(
     for (number, (token, is_visitor)) in buyers.chain(members).enumerate() {
         companies.push((cluster.client(&token, number)?, is_visitor));
     }
+    let common = CommonMachines::of(alliance);
+
     Ok(tokio::spawn(async move {
         let mut faults = Vec::new();
         for group in companies.chunks(AT_ONCE).cycle() {
@@ -72,7 +97,7 @@ pub(crate) fn start(
             }
             let turns: Vec<_> = group
                 .iter()
-                .map(|(client, is_visitor)| take_turn(client, *is_visitor, clock.now_s()))
+                .map(|(client, is_visitor)| take_turn(client, *is_visitor, &common, clock.now_s()))
                 .collect();
             for error in join_all(turns).await.into_iter().filter_map(Result::err) {
                 // A line can be settled or replaced between reading it and acting on it.
@@ -87,12 +112,20 @@ pub(crate) fn start(
     }))
 }
 
-async fn take_turn(client: &Client, is_visitor: bool, now_s: i64) -> Result<(), ClientError> {
+async fn take_turn(
+    client: &Client,
+    is_visitor: bool,
+    common: &CommonMachines,
+    now_s: i64,
+) -> Result<(), ClientError> {
     let page = Some(v1::Page { size: LINES, token: String::new() });
     let mut todos = client.list_todos(v1::ListTodosRequest { page, ..Default::default() }).await?.todos;
     todos.retain(|todo| is_for_staff(todo, is_visitor, now_s));
-    let steps: Vec<_> =
-        todos.iter().filter_map(|todo| answer(todo, now_s)).map(|request| client.act(request)).collect();
+    let steps: Vec<_> = todos
+        .iter()
+        .filter_map(|todo| answer(todo, common, now_s))
+        .map(|request| client.act(request))
+        .collect();
     join_all(steps).await.into_iter().try_for_each(|result| result.map(drop))
 }
 
@@ -103,9 +136,9 @@ fn is_for_staff(todo: &Todo, is_visitor: bool, now_s: i64) -> bool {
 }
 
 /// The step that settles a line, once it is time. None of them agrees to a worse promise.
-fn answer(todo: &Todo, now_s: i64) -> Option<ActRequest> {
+fn answer(todo: &Todo, common: &CommonMachines, now_s: i64) -> Option<ActRequest> {
     let (action, text) = match todo.kind() {
-        TodoKind::ReviewJob if todo.booking_id.ends_with('7') => {
+        TodoKind::ReviewJob if todo.booking_id.ends_with('7') && common.can_replace(todo.job.as_ref()?) => {
             (Action::DeclineJob, "缺少合适的刀具，本周无法承接")
         }
         TodoKind::ReviewJob => (Action::AcceptJob, ""),
@@ -135,6 +168,31 @@ fn answer(todo: &Todo, now_s: i64) -> Option<ActRequest> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use millpool_demo::alliance::Blueprint;
+
+    #[test]
+    fn only_turning_or_milling_with_time_to_spare_is_declined() {
+        let common = CommonMachines::of(&Alliance::of_shops(Blueprint::demo(1, 1_800_000_000)));
+        let review = |machine_id: &str, spare_s: i64| {
+            let step = v1::Assignment { machine_id: machine_id.into(), end_s: DAY_S, ..Default::default() };
+            let job = v1::PlantJob {
+                assignments: vec![step],
+                promised_by_s: DAY_S + spare_s,
+                ..Default::default()
+            };
+            let todo = Todo {
+                booking_id: "b000097".into(),
+                kind: TodoKind::ReviewJob.into(),
+                job: Some(job),
+                ..Default::default()
+            };
+            answer(&todo, &common, 0).map(|request| request.action())
+        };
+
+        assert_eq!(review("alder-mill-1", SPARE_S), Some(Action::DeclineJob));
+        assert_eq!(review("alder-mill-1", SPARE_S - 1), Some(Action::AcceptJob));
+        assert_eq!(review("alder-cmm-1", SPARE_S), Some(Action::AcceptJob));
+    }
 
     #[test]
     fn the_prepared_review_is_left_to_the_visitor_even_when_it_is_due() {
