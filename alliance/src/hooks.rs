@@ -426,6 +426,11 @@ impl State {
         self.earliest_promise(order)
     }
 
+    /// When an operation should start to keep its plant's lead time.
+    pub(crate) fn ask_latest_start(&self, lot: &Booking, operation: u32) -> Option<i64> {
+        self.latest_start(lot, operation)
+    }
+
     /// The lead time that a plant has stated for an operation of a booked order.
     pub(crate) fn ask_lead_time(&self, order: &Order, k: u32, plant: &PlantId) -> Option<LeadTime> {
         self.booked_lead_time(order, k, plant)

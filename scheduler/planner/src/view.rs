@@ -118,6 +118,7 @@ impl<'a> View<'a> {
         fn location(traveller: &Traveller, lot: &Booking) -> Stop;
         fn answering_plant_of(order: &Order, k: usize) -> Option<PlantId>;
         fn earliest_promise(order: &Order) -> Option<i64>;
+        fn pieces_due(order: &Order, k: usize) -> Option<i64>;
         fn order_admits(order: &Order, plant: &PlantId) -> bool;
         fn may_work(lot: &Booking, operation: u32, plant: &PlantId) -> bool;
         fn committed_plant(lot: BookingId, operation: u32) -> Option<&'a PlantId>;

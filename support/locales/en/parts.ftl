@@ -41,3 +41,4 @@ enquiry-messages-in-a-row = You have sent { $most } messages in a row. Wait for 
 event-enquiry-answered-in-part = { $plant } has priced its part of the route; the other steps await a price
 event-enquiry-message = { $sender } has written about an enquiry
 accepted-if-confirmed-last-price = { MONEY($fen) } a piece is far from your last price of { MONEY($last_fen) }. Check it, or confirm it.
+accepted-shared-outside-step = Another plant has answered for this route with other outside steps. Keep those of the suggested route, or ask the buyer.

@@ -41,3 +41,4 @@ enquiry-messages-in-a-row = 已连续发送 { $most } 条留言，请等待对�
 event-enquiry-answered-in-part = { $plant }已就部分工序报价，其余工序待报价
 event-enquiry-message = { $sender }在询价单上留言
 accepted-if-confirmed-last-price = 单价 { MONEY($fen) } 与上次报价 { MONEY($last_fen) } 相差很大，请核对，或确认提交。
+accepted-shared-outside-step = 另一家工厂已按不同的外协工序报价。请保留建议路线中的外协工序，或先向采购方提问。

@@ -87,6 +87,7 @@ impl State {
         asked.order = order.map(Arc::new);
         asked.text = words.to_owned();
 
+        self.check_outside_steps(&enquiry, &enquiry.plants[index])?;
         self.settle_question(&enquiry.id, &answer.plant);
         self.alert_of_answer(&enquiry, &enquiry.plants[index]);
         self.ask_about_open_steps(&mut enquiry);

@@ -313,8 +313,7 @@ impl State {
         enquiry.next_timeout = self.now + KEPT_S;
 
         for asked in enquiry.plants.iter().filter(|asked| asked.takes_part()) {
-            // Nobody has told a plant of an enquiry that its last price has answered.
-            if self.answer_terms(&enquiry.id, &asked.plant).is_some_and(|terms| terms.is_repeat) {
+            if self.is_drafted_repeat(&enquiry, asked) {
                 continue;
             }
 
@@ -342,6 +341,7 @@ impl State {
             let expiry = self.last_expiry(&enquiry).filter(|_| self.has(Feature::AnswerExpiry));
             if expiry.is_some_and(|at| at <= self.now && !has_reported_expiry(&enquiry, at))
                 && !self.is_outlasted(&enquiry)
+                && !enquiry.plants.iter().all(|asked| self.is_drafted_repeat(&enquiry, asked))
             {
                 self.alert_of_expiry(&enquiry);
             }

@@ -98,9 +98,9 @@ impl State {
         self.material_arrives(order, self.now.max(order.release))
     }
 
-    /// When each operation's lead time ends if an answer is booked now. A plant's consecutive
+    /// When each operation's lead time ends if the first begins at `from`. A plant's consecutive
     /// operations share one, and an operation that the pool has priced takes its stated time.
-    pub(super) fn lead_time_ends(&self, enquiry: &str, whole: &WholeAnswer, order: &Order) -> Vec<i64> {
+    fn lead_time_ends(&self, enquiry: &str, whole: &WholeAnswer, order: &Order, from: i64) -> Vec<i64> {
         let trip_s = self.fulfilment_rules().material_transit_s;
         let mut ends: Vec<i64> = Vec::new();
 
@@ -111,7 +111,7 @@ impl State {
                     continue;
                 }
                 Some(end) => self.working_after(None, *end, trip_s),
-                None => self.lead_time_begins(order),
+                None => from,
             };
 
             let terms = maker.as_ref().and_then(|plant| self.answer_terms(enquiry, plant));
@@ -127,19 +127,38 @@ impl State {
 
     /// The earliest promise for an order that books, or has booked, an answer with a lead time.
     pub fn earliest_promise(&self, order: &Order) -> Option<i64> {
+        let ready_at = *self.stated_ends(order)?.last()?;
+        Some(self.handed_over_at(order, None, ready_at))
+    }
+
+    /// From when an operation can count on the pieces of another plant that has a lead time. It is
+    /// planned no earlier until they are sent, so that it keeps its place if that plant takes its time.
+    pub fn pieces_due(&self, order: &Order, k: usize) -> Option<i64> {
+        let previous = k.checked_sub(1)?;
+        let ends = self.stated_ends(order)?;
+        let sent_at = *ends.get(previous).filter(|end| ends.get(k) > Some(end))?;
+
+        Some(self.working_after(None, sent_at, self.fulfilment_rules().material_transit_s))
+    }
+
+    fn stated_ends(&self, order: &Order) -> Option<Vec<i64>> {
         let answer = order.booked_answer()?;
         let terms = self.answer_terms(&answer.enquiry, &answer.plant)?;
+        if !terms.ends_at.is_empty() {
+            return Some(self.booked_ends(order, terms));
+        }
 
-        let ready_at = match terms.ends_at.last() {
-            Some(booked) => *booked,
-            None => *self.lead_time_ends(&answer.enquiry, &self.answer_in(order)?, order).last()?,
-        };
-        Some(self.handed_over_at(order, None, ready_at))
+        Some(self.lead_time_ends(
+            &answer.enquiry,
+            &self.answer_in(order)?,
+            order,
+            self.lead_time_begins(order),
+        ))
     }
 
     /// Records when the lead times of an answer end, as it is booked.
     pub(super) fn start_lead_times(&mut self, enquiry: &String, whole: &WholeAnswer, order: &Order) {
-        let ends_at = self.lead_time_ends(enquiry, whole, order);
+        let ends_at = self.lead_time_ends(enquiry, whole, order, self.lead_time_begins(order));
 
         for plant in whole.plants() {
             if let Some(terms) = self.answer_terms(enquiry, plant) {
@@ -149,9 +168,27 @@ impl State {
         }
     }
 
+    /// The ends of a booked order's lead times. An amendment to a later release moves them.
+    fn booked_ends(&self, order: &Order, terms: &AnswerTerms) -> Vec<i64> {
+        let from_release = self.ends_after_release(order).unwrap_or_default();
+        let later = |(k, end): (usize, &i64)| from_release.get(k).map_or(*end, |other| *end.max(other));
+
+        terms.ends_at.iter().enumerate().map(later).collect()
+    }
+
+    fn ends_after_release(&self, order: &Order) -> Option<Vec<i64>> {
+        let answer = order.booked_answer().filter(|_| order.release > 0)?;
+        let enquiry = self.enquiry(&answer.enquiry)?;
+        let first = enquiry.plants.iter().find(|asked| asked.plant == answer.plant)?;
+        let whole = self.whole_answers(enquiry, first).into_iter().next()?;
+
+        Some(self.lead_time_ends(&enquiry.id, &whole, order, self.material_arrives(order, order.release)))
+    }
+
     pub(crate) fn booked_lead_time(&self, order: &Order, k: u32, plant: &PlantId) -> Option<LeadTime> {
         let terms = self.answer_terms(&order.booked_answer()?.enquiry, plant)?;
-        let ends_at = *terms.ends_at.get(k as usize).filter(|_| !terms.open_steps.contains(&k))?;
+        let ends_at =
+            *self.booked_ends(order, terms).get(k as usize).filter(|_| !terms.open_steps.contains(&k))?;
 
         Some(LeadTime { days: terms.lead_days, ends_at })
     }

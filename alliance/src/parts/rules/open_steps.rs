@@ -1,6 +1,5 @@
 //! Steps that a plant leaves to others. While one has no price, the pool keeps a plant asked about it.
 
-use super::whole_answers::has_same_classes;
 use super::*;
 use crate::capacity::registry::Machine;
 use crate::orders::eligibility::eligible;
@@ -95,23 +94,38 @@ impl State {
     /// The open steps of a plant's answer that keep it from being booked.
     pub fn awaited_steps(&self, enquiry: &Enquiry, asked: &AskedPlant) -> Vec<u32> {
         let open = self.open_steps_of(&enquiry.id, &asked.plant);
-        let Some(order) = asked.order.as_ref().filter(|_| !open.is_empty()) else { return Vec::new() };
+        let Some(own) = self.own_answer(enquiry, asked).filter(|_| !open.is_empty()) else {
+            return Vec::new();
+        };
         if !self.answer_counts(enquiry, asked) || self.is_in_whole_answer(enquiry, asked) {
             return Vec::new();
         }
 
-        let is_answered_by = |other: &AskedPlant, k: &u32| {
-            let left = self.open_steps_of(&enquiry.id, &other.plant);
-            let mut own = (0..order.route.len() as u32).filter(|step| !left.contains(step));
-
-            self.answer_counts(enquiry, other)
-                && other.order.as_ref().is_some_and(|theirs| has_same_classes(order, theirs))
-                && !left.contains(k)
-                && own.all(|step| open.contains(&step))
+        let partners: Vec<_> = self.counting_answers(enquiry).filter(|other| own.can_join(other)).collect();
+        let is_awaited = |k: usize| {
+            !is_timed(&own.order.route[k]) && partners.iter().all(|other| other.makers[k].is_none())
         };
 
-        let untimed = open.iter().filter(|k| !is_timed(&order.route[**k as usize]));
-        untimed.filter(|k| !enquiry.plants.iter().any(|other| is_answered_by(other, k))).copied().collect()
+        open.iter().copied().filter(|k| is_awaited(*k as usize)).collect()
+    }
+
+    fn counting_answers<'a>(&'a self, enquiry: &'a Enquiry) -> impl Iterator<Item = WholeAnswer> + 'a {
+        let counting = enquiry.plants.iter().filter(|asked| self.answer_counts(enquiry, asked));
+        counting.filter_map(|asked| self.own_answer(enquiry, asked))
+    }
+
+    /// Refuses a partial answer that disagrees with another plant's about an outside step.
+    pub(super) fn check_outside_steps(&self, enquiry: &Enquiry, asked: &AskedPlant) -> Result<(), Refusal> {
+        let Some(own) = self.own_answer(enquiry, asked) else { return Ok(()) };
+        let mut others = self.counting_answers(enquiry).filter(|other| own.is_other_part_of(other));
+        let Some(k) = others.find_map(|other| own.missing_outside_step(&other)) else { return Ok(()) };
+
+        let accepted = msg!(
+            "accepted-shared-outside-step",
+            "the outside steps of the suggested route, which another plant has answered for; ask the buyer if they are wrong"
+        );
+        let field = format!("order.route[{k}].outside_step");
+        Err(Refusal::of_field(Reason::InvalidField, &field, &own.order.route[k].outside_step, accepted))
     }
 
     /// Asks further plants about each awaited step that none of the waiting plants can do.

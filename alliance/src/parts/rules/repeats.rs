@@ -7,10 +7,11 @@ use crate::parts::library::key;
 use crate::parts::terms::{AnswerTerms, KeptAnswer, LastPrice};
 use std::collections::BTreeSet;
 
-/// What an operation asks of a machine.
+/// Whether two operations ask the same of a machine, and are followed by the same outside step.
 fn has_same_needs(a: &Operation, b: &Operation) -> bool {
-    (a.class, a.axes_min, a.tolerance_um, &a.certificates)
-        == (b.class, b.axes_min, b.tolerance_um, &b.certificates)
+    (a.class, a.axes_min, a.tolerance_um) == (b.class, b.axes_min, b.tolerance_um)
+        && a.certificates == b.certificates
+        && a.outside_step == b.outside_step
 }
 
 impl LastPrice {
@@ -23,8 +24,11 @@ impl LastPrice {
     /// asked about or as they were answered, or leave them out.
     fn is_for(&self, order: &Order) -> bool {
         let known = || self.answers.iter().map(|kept| &kept.order).chain([&self.asked]);
-        let has_blank =
-            |other: &Arc<Order>| other.size == order.size && [0, other.mass_g].contains(&order.mass_g);
+        let has_blank = |other: &Arc<Order>| {
+            [Default::default(), other.size].contains(&order.size)
+                && [0, other.mass_g].contains(&order.mass_g)
+        };
+        let has_step_before = |other: &Arc<Order>| other.outside_step_before == order.outside_step_before;
         let has_route = |other: &Arc<Order>| {
             other.route.len() == order.route.len()
                 && other.route.iter().zip(&order.route).all(|(a, b)| has_same_needs(a, b))
@@ -34,7 +38,8 @@ impl LastPrice {
         let [was, is] = [&*self.asked, order].map(|it| it.details.clone().unwrap_or_default());
         let [old, new] = [&*self.asked, order].map(|it| it.options.clone().unwrap_or_default());
 
-        (order.size == Default::default() || known().any(has_blank))
+        known().any(has_blank)
+            && known().any(has_step_before)
             && (order.route.is_empty() || known().any(has_route))
             && order.material == self.asked.material
             && order.supplies() == self.asked.supplies()
@@ -99,11 +104,20 @@ impl State {
         own.all(|(_, step)| self.cheapest_machine(&kept.order, step, &kept.offer.plant).is_some())
     }
 
+    /// Whether a plant is in an enquiry only through its last price. That is the buyer's draft, of
+    /// which nobody is told until it is booked or the buyer writes to the plant.
+    pub fn is_drafted_repeat(&self, enquiry: &Enquiry, asked: &AskedPlant) -> bool {
+        asked.stage != EnquiryStage::Booked
+            && self.answer_terms(&enquiry.id, &asked.plant).is_some_and(|terms| terms.is_repeat)
+            && self.enquiry_messages(&enquiry.id, &asked.plant).next().is_none()
+    }
+
     /// Answers a new enquiry with its part's last price, if that holds and its plants are asked.
     pub(super) fn repeat_last_price(&mut self, enquiry: &mut Enquiry) -> Result<(), Refusal> {
         let Some(last) = self.holding_price(&enquiry.buyer, &enquiry.order).cloned() else { return Ok(()) };
-        let was_made = self.bookings().get(&last.booking).is_some_and(|lot| lot.status != Status::Cancelled);
-        let repeated = last.answers.iter().map(|kept| self.repeated_answer(enquiry, kept, was_made));
+        let is_ordered =
+            self.bookings().get(&last.booking).is_some_and(|lot| lot.status != Status::Cancelled);
+        let repeated = last.answers.iter().map(|kept| self.repeated_answer(enquiry, kept, is_ordered));
         let Some(orders) = repeated.collect::<Option<Vec<Order>>>() else { return Ok(()) };
 
         for (kept, order) in last.answers.iter().zip(orders) {
@@ -127,8 +141,9 @@ impl State {
         Ok(())
     }
 
-    /// None if the plant is not asked, or can no longer do the work. A fixture is paid once.
-    fn repeated_answer(&self, enquiry: &Enquiry, kept: &KeptAnswer, was_made: bool) -> Option<Order> {
+    /// None if the plant is not asked, or can no longer do the work. A fixture is paid once, by the
+    /// first order, as soon as that cannot be cancelled without paying for it.
+    fn repeated_answer(&self, enquiry: &Enquiry, kept: &KeptAnswer, is_ordered: bool) -> Option<Order> {
         let plant = &kept.offer.plant;
         enquiry.plants.iter().find(|asked| asked.plant == *plant)?;
 
@@ -136,7 +151,11 @@ impl State {
             enquiry: enquiry.id.clone(),
             plant: plant.clone(),
             work: None,
-            one_off_fen: if was_made { 0 } else { one_off_fen(&kept.order) },
+            one_off_fen: if is_ordered && kept.offer.firm_from <= self.now {
+                0
+            } else {
+                one_off_fen(&kept.order)
+            },
             text: String::new(),
         };
         let open = &kept.terms.as_ref()?.open_steps;

@@ -1,6 +1,6 @@
 //! An answer for a whole route, from one plant or several.
 //!
-//! Partial answers join if their routes have the same classes and no step is in two of them. The
+//! Partial answers join if they describe the same work and no step is in two of them. The
 //! order of a joint answer names its first plant, and has each step as its own plant stated it.
 
 use super::*;
@@ -44,10 +44,37 @@ impl WholeAnswer {
         self.makers.iter().zip(&self.order.route).all(|(maker, step)| maker.is_some() || is_timed(step))
     }
 
+    /// Whether both have the same classes, and no step is in both.
+    pub(super) fn is_other_part_of(&self, other: &WholeAnswer) -> bool {
+        let overlaps = self.makers.iter().zip(&other.makers).any(|(a, b)| a.is_some() && b.is_some());
+        let classes = self.order.route.iter().map(|step| step.class);
+
+        !overlaps && classes.eq(other.order.route.iter().map(|step| step.class))
+    }
+
+    /// An operation after which one of them expects an outside step that the other, as its plant, lacks.
+    pub(super) fn missing_outside_step(&self, other: &WholeAnswer) -> Option<usize> {
+        let lacks = |maker: &WholeAnswer, partner: &WholeAnswer, k: usize| {
+            maker.makers[k].is_some()
+                && maker.order.route[k].outside_step.is_empty()
+                && !partner.order.route[k].outside_step.is_empty()
+        };
+        (0..self.makers.len()).find(|k| lacks(self, other, *k) || lacks(other, self, *k))
+    }
+
+    /// The later plant's price holds for a blank that is up to a fifth heavier than the one that it saw.
+    pub(super) fn can_join(&self, other: &WholeAnswer) -> bool {
+        let (first, later) =
+            if self.first_step() < other.first_step() { (self, other) } else { (other, self) };
+
+        self.is_other_part_of(other)
+            && self.missing_outside_step(other).is_none()
+            && first.order.mass_g <= later.order.mass_g.saturating_add(later.order.mass_g / 5)
+    }
+
     /// Both together; None if they do not join.
     fn joined(&self, other: &WholeAnswer) -> Option<WholeAnswer> {
-        let overlaps = self.makers.iter().zip(&other.makers).any(|(a, b)| a.is_some() && b.is_some());
-        if overlaps || !has_same_classes(&self.order, &other.order) {
+        if !self.can_join(other) {
             return None;
         }
 
@@ -61,10 +88,6 @@ impl WholeAnswer {
         Arc::make_mut(order.options.as_mut()?).answer.as_mut()?.one_off_fen += one_off_fen(&other.order);
         Some(WholeAnswer { order: Arc::new(order), makers })
     }
-}
-
-pub(super) fn has_same_classes(a: &Order, b: &Order) -> bool {
-    a.route.iter().map(|step| step.class).eq(b.route.iter().map(|step| step.class))
 }
 
 /// Whether `order` asks for no other work than was answered for.

@@ -8,10 +8,13 @@ use crate::state::State;
 
 impl State {
     /// When a planned operation must start. A move into free time offers an earlier start, and binds nobody.
+    /// Nor does a place before the start that a plant's lead time needs.
     #[doc(hidden)]
     pub fn agreed_start(&self, lot: &Booking, operation: u32) -> Option<i64> {
         let place = lot.steps.get(operation as usize)?.place.as_ref()?;
-        Some(self.step_times(lot, operation)?.agreed_start.max(place.start))
+        let start = self.step_times(lot, operation)?.agreed_start.max(place.start);
+
+        Some(self.ask_latest_start(lot, operation).map_or(start, |latest| latest.max(start)))
     }
 
     /// The end that the plant has last named for a running operation; 0 for none.

@@ -105,10 +105,16 @@ fn a_firm_answer_cannot_lengthen_its_lead_time() {
 
 #[test]
 fn only_an_answer_with_a_lead_time_repeats_and_only_for_the_same_work() {
+    let mut plated = shaft(1).route.remove(0);
+    plated.outside_step = "plating".into();
+    plated.wait_s = DAY;
+
     for (lead_days, order, repeats) in [
         (5, named_shaft().lot_of(24), true),
         (0, named_shaft(), false),
         (5, named_shaft().lot_of(25), false),
+        (5, Order { route: vec![plated], ..named_shaft() }, false),
+        (5, Order { size: Default::default(), mass_g: 9000, ..named_shaft() }, false),
         (5, Order { details: with_drawing(named_shaft(), 2).details, ..named_shaft() }, false),
     ] {
         let mut shop = booked(fair(Default::default()), lead_days);
@@ -161,4 +167,27 @@ fn from_format_20_a_plant_can_be_asked_about_a_route_that_it_can_do_in_part() {
 
         assert_eq!(ask(&mut shop, "q1", Order { route, ..named_shaft() }, "a").is_ok(), may_ask);
     }
+}
+
+#[test]
+fn the_agreed_start_is_the_last_one_that_keeps_the_lead_time_with_a_reserve() {
+    let shop = booked(fair(Default::default()), 4);
+    let state = &shop.alliance.state;
+    let lot = state.bookings().get(&shop.id).unwrap();
+
+    // An hour of work, 30 % of that, and eight hours.
+    let end = state.lead_time_end(lot, 0).unwrap();
+    assert_eq!(end - state.agreed_start(lot, 0).unwrap(), 78 * 60 + 8 * HOUR);
+}
+
+#[test]
+fn a_later_release_moves_the_lead_time() {
+    let mut shop = booked(fair(Default::default()), 4);
+    let order =
+        Order { release: MONDAY + 14 * DAY, due: MONDAY + 15 * DAY, ..answered_order(&shop, "q1").unwrap() };
+    shop.amend(order, one_lot(20, &[("a", MONDAY + 14 * DAY + HOUR)])).unwrap();
+
+    let lot = shop.alliance.state.bookings().get(&shop.id).unwrap();
+    assert!(lot.promise.by > MONDAY + 18 * DAY);
+    assert_eq!(shop.alliance.state.lead_time_end(lot, 0), Some(lot.promise.by));
 }

@@ -67,6 +67,10 @@ impl Pool {
                 });
             }
         }
+
+        if let Some(due) = state.pieces_due(order, k) {
+            modes.iter_mut().for_each(|mode| mode.earliest = mode.earliest.max(self.tick_from(due)));
+        }
         if state.policy().fulfilment.is_some() {
             for mode in modes {
                 let station = self.station(mode.machine);
@@ -121,6 +125,8 @@ impl Pool {
         });
         let arrives = on_the_road.map_or(now, |leg| state.material_arrives(order, leg.sent_at));
         let job = traveller.and_then(|traveller| traveller.job_of(lot.id, k as u32));
+        let pieces_due = state.pieces_due(order, k).filter(|_| by_choice && !lot.steps[k - 1].is_finished());
+
         for mode in modes {
             let machine = &self.station(mode.machine).machine;
             let reviewed = match job.filter(|job| job.was_offered && job.plant == machine.plant) {
@@ -143,6 +149,9 @@ impl Pool {
                 let to = self.shop.machines[mode.machine].plant;
                 earliest = earliest.max(self.tick_from(arrives)) + self.shop.transport[from][to];
                 mode.cost += if by_choice { 0 } else { self.shop.transport_cost[from][to] };
+            }
+            if let Some(due) = pieces_due {
+                earliest = earliest.max(self.tick_from(due));
             }
             match place {
                 // The present plan stays feasible.

@@ -3,11 +3,12 @@
 
 use super::answer_times::clear_times;
 use crate::wire::{Mapped as _, booking as wire, narrow};
+use millpool_alliance::booking::Status;
 use millpool_alliance::parts::terms::AnswerTerms;
 use millpool_alliance::parts::{AskedPlant, Enquiry, EnquiryStage, nearby_quantities, part_key};
 use millpool_alliance::registry::Machine;
 use millpool_alliance::supplies::PriceList;
-use millpool_alliance::{Order, PlantId, State};
+use millpool_alliance::{BookingId, Feature, Order, PlantId, State};
 use millpool_proto::v1;
 
 const DAY_S: i64 = 86_400;
@@ -33,13 +34,16 @@ impl<'a> Given<'a> {
     pub(super) fn in_enquiry(state: &'a State, enquiry: &'a Enquiry, plant: &PlantId) -> Option<Given<'a>> {
         let asked = enquiry.plants.iter().find(|asked| asked.plant == *plant)?;
 
+        let booking = enquiry.booking.filter(|_| asked.stage == EnquiryStage::Booked);
+        let agreed_fen = booking.and_then(|id| agreed_fen_per_piece(state, id, plant));
+
         Some(Given {
             order: asked.order.as_ref()?,
-            fen_per_piece: state.answered_fen_per_piece(&enquiry.id, plant),
+            fen_per_piece: agreed_fen.unwrap_or_else(|| state.answered_fen_per_piece(&enquiry.id, plant)),
             terms: state.answer_terms(&enquiry.id, plant),
             rates: state.offer_terms(&enquiry.id, plant).map(|terms| &terms.rates),
             text: &asked.text,
-            is_booked: asked.stage == EnquiryStage::Booked,
+            is_booked: booking.is_some_and(|id| !is_cancelled(state, id)),
         })
     }
 
@@ -50,11 +54,11 @@ impl<'a> Given<'a> {
 
         Some(Given {
             order: &kept.order,
-            fen_per_piece: kept.fen_per_piece,
+            fen_per_piece: agreed_fen_per_piece(state, last.booking, plant).unwrap_or(kept.fen_per_piece),
             terms: kept.terms.as_ref(),
             rates: Some(&kept.offer.rates),
             text: &kept.text,
-            is_booked: true,
+            is_booked: !is_cancelled(state, last.booking),
         })
     }
 
@@ -117,6 +121,18 @@ impl<'a> Given<'a> {
             ..request
         }
     }
+}
+
+/// A plant's fixed price in a booking, which an approved counter may have changed.
+pub(super) fn agreed_fen_per_piece(state: &State, booking: BookingId, plant: &PlantId) -> Option<i64> {
+    let lot = state.bookings().get(&booking)?;
+    let lot_fen: i64 = (0..lot.steps.len()).filter_map(|k| state.fixed_fen(lot, k, plant)).sum();
+
+    lot_fen.checked_div(lot.order.quantity).filter(|fen| *fen > 0)
+}
+
+fn is_cancelled(state: &State, booking: BookingId) -> bool {
+    state.bookings().get(&booking).is_some_and(|lot| lot.status == Status::Cancelled)
 }
 
 /// A part without a number is known by its files.
@@ -235,20 +251,35 @@ fn as_ordered(state: &State, enquiry: &Enquiry, plant: &PlantId) -> v1::AnswerDr
     answer.open_steps = lacking.map(|(k, _)| k).collect();
 
     if answer.route.is_empty() {
-        let machines = state.eligible_plants(order).unwrap_or_default().remove(plant).unwrap_or_default();
-        let class = likely_class(&machines, answer.diameter_mm > 0);
-        answer.route.extend(class.map(|class_name| v1::Operation {
-            class_name,
-            pause: v1::PauseRule::Automatic.into(),
-            ..Default::default()
-        }));
+        add_likely_route(state, order, plant, &mut answer);
     }
     drafted(v1::DraftSource::Order, answer)
 }
 
-fn likely_class(machines: &[&Machine], is_round: bool) -> Option<String> {
-    let usual = if is_round { ROUND_CLASSES } else { BLOCK_CLASSES };
+/// The step for which the plant most likely is asked. If it cannot cut the blank's shape and another
+/// plant can, that step comes first and is left open, so that its price is not taken for the whole part.
+fn add_likely_route(state: &State, order: &Order, plant: &PlantId, answer: &mut v1::AnswerEnquiryRequest) {
+    let (usual, cutting) = match answer.diameter_mm > 0 {
+        true => (ROUND_CLASSES, &ROUND_CLASSES[..2]),
+        false => (BLOCK_CLASSES, &BLOCK_CLASSES[..3]),
+    };
     let rank = |name: &&str| usual.iter().position(|class| class == name).unwrap_or(usual.len());
+    let likely = |machines: &Vec<&Machine>| {
+        machines.iter().map(|it| it.class.name()).min_by_key(rank).map(str::to_owned)
+    };
 
-    machines.iter().map(|machine| machine.class.name()).min_by_key(rank).map(str::to_owned)
+    let plants = state.eligible_plants(order).unwrap_or_default();
+    let Some(own) = plants.get(plant).and_then(likely) else { return };
+    let can_cut = |class: &String| cutting.contains(&class.as_str());
+    let may_share =
+        answer.size.is_some() && state.has(Feature::LeadTimes) && state.prices_by_lines() && !can_cut(&own);
+    let first = plants.values().filter_map(likely).filter(|class| may_share && can_cut(class)).min();
+
+    answer.open_steps = Vec::from_iter(first.as_ref().map(|_| 0));
+    let step = |class_name| v1::Operation {
+        class_name,
+        pause: v1::PauseRule::Automatic.into(),
+        ..Default::default()
+    };
+    answer.route = first.into_iter().chain([own]).map(step).collect();
 }

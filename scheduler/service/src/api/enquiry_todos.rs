@@ -121,6 +121,7 @@ fn drop_replaced(views: &mut Vec<View<'_>>) {
 pub(super) fn todos(state: &State, caller: &Caller, plant: Option<&PlantId>) -> Vec<v1::EnquiryTodo> {
     let mut open = View::all(state, caller);
     open.retain(|view| view.enquiry.is_open(state.now()));
+    open.retain(|view| !view.plants.iter().all(|asked| state.is_drafted_repeat(view.enquiry, asked)));
     drop_replaced(&mut open);
 
     let mut lines: Vec<_> = open.into_iter().filter_map(|view| view.todo(plant)).collect();

@@ -40,6 +40,7 @@ impl<'a> View<'a> {
             caller.role == Role::Member
                 && state.viewer().allow(Duties::PLANNER)
                 && sees_plant(state, caller, &asked.plant)
+                && !state.is_drafted_repeat(enquiry, asked)
         };
         let plants: Vec<&AskedPlant> =
             enquiry.plants.iter().filter(|asked| is_buyer || is_own(asked)).collect();

@@ -146,7 +146,7 @@ async fn a_preview_suggests_both_and_a_lead_time_that_the_plan_cannot_meet_is_qu
 
 #[tokio::test(start_paused = true)]
 async fn the_pool_asks_for_an_open_step_and_the_buyer_gets_one_price_and_one_date() {
-    let shop = shop_with_lathe().await;
+    let mut shop = shop_with_lathe().await;
     let id = shop.create(vec![untimed(1)]).await.id;
     let row = shop.ask(&id, &["p-1"]).await.rows.remove(0);
     shop.answer(turning(&row)).await.unwrap();
@@ -158,6 +158,12 @@ async fn the_pool_asks_for_an_open_step_and_the_buyer_gets_one_price_and_one_dat
     assert_eq!(draft.source(), v1::DraftSource::OtherPlant);
     let rest = draft.answer.unwrap();
     assert_eq!((&rest.open_steps[..], rest.route[0].run_s_per_piece), (&[0][..], 0));
+
+    let mut hardened =
+        v1::AnswerEnquiryRequest { request_id: fresh(), fen_per_piece: 2500, lead_days: 4, ..rest.clone() };
+    hardened.route[0].outside_step = "调质".into();
+    hardened.route[0].wait_s = 86_400;
+    assert_eq!(refusal(shop.answer(hardened).await), "INVALID_FIELD order.route[0].outside_step");
 
     let milling = v1::AnswerEnquiryRequest {
         request_id: fresh(),
@@ -178,6 +184,9 @@ async fn the_pool_asks_for_an_open_step_and_the_buyer_gets_one_price_and_one_dat
     assert_eq!(booked.total_fen, price.total_fen);
     assert!(booked.promised_by_s > now_s() + 9 * DAY_S);
 
+    let milling = shop.bookings().await.remove(0).assignments.remove(1);
+    assert!(milling.start_s > now_s() + 5 * DAY_S, "it is planned after the turning's lead time");
+
     for (member, pay_fen) in [("member:acme", 32_000), ("member:beta", 34_000)] {
         let mut api = FulfilmentServiceClient::new(shop.cluster.client(shop.node, member).line());
         let request =
@@ -186,6 +195,7 @@ async fn the_pool_asks_for_an_open_step_and_the_buyer_gets_one_price_and_one_dat
         assert_eq!(jobs.iter().map(|job| job.pay_fen).sum::<i64>(), pay_fen, "{member}");
     }
 
+    shop.skip_to_hour(2).await;
     let repeat = again(&shop, 11).await;
     assert_eq!(repeat.rows[0].stage(), Answered);
     assert_eq!(book(&shop, &repeat.id).await.total_fen, 11 * 5700 + price.transport_fen);
@@ -237,7 +247,16 @@ async fn a_repeat_books_at_the_last_price_while_it_holds_and_then_needs_one_conf
     assert_eq!(book(&shop, &id).await.total_fen, 79_000);
 
     shop.list_steel(1500).await;
+    assert_eq!(
+        shop.total_fen(&again(&shop, 10).await.id).await,
+        79_000,
+        "the first order is still free to cancel"
+    );
+
+    shop.skip_to_hour(2).await;
     let repeat = again(&shop, 10).await;
+    assert_eq!(todos(&shop, "member:acme").await.enquiries, [], "a draft is private");
+    assert_eq!(todos(&shop, "buyer:bo").await.enquiries, []);
     assert_eq!(repeat.rows[0].last_price.as_ref().unwrap().unit_price_fen, 7000);
     assert_eq!(
         book(&shop, &repeat.id).await.total_fen,
@@ -299,4 +318,58 @@ async fn after_silence_the_capable_plant_is_named_as_silent_and_the_operator_is_
     let row = shop.api().ask_plants(request).await.unwrap().into_inner().rows.remove(0);
     assert_eq!(row.plant_ids, ["p-1"], "p-2 has no steel");
     assert!(row.eligible.iter().all(|plant| plant.was_silent == (plant.plant_id == "p-1")));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_price_for_milling_does_not_join_a_much_larger_blank() {
+    let shop = shop_with_lathe().await;
+    let id = shop.create(vec![untimed(1)]).await.id;
+    let row = shop.ask(&id, &["p-1"]).await.rows.remove(0);
+    shop.answer(turning(&row)).await.unwrap();
+
+    let rest = v1::AnswerEnquiryRequest { size: None, mass_g: 0, ..priced(&row, "p-2", 2500, 4) };
+    shop.answer(rest).await.unwrap();
+    assert_eq!(shop.stages(&id).await, [Answered]);
+
+    shop.answer(v1::AnswerEnquiryRequest { mass_g: 9000, ..turning(&row) }).await.unwrap();
+    assert_eq!(shop.stages(&id).await, [NeedsTimes]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_plant_without_a_lathe_starts_from_a_route_that_leaves_the_turning_open() {
+    let shop = shop_with_lathe().await;
+    let mut round = untimed(1);
+    let order = round.order.as_mut().unwrap();
+    order.size = Some(v1::Size { x_mm: 60, y_mm: 60, z_mm: 100 });
+    order.mass_g = 2200;
+    order.details.as_mut().unwrap().diameter_mm = 60;
+
+    let id = shop.create(vec![round]).await.id;
+    let row = shop.ask(&id, &["p-2"]).await.rows.remove(0);
+    let draft = seen_by(&shop, "member:beta", &row).await.draft.unwrap().answer.unwrap();
+    assert_eq!(
+        draft.route.iter().map(|step| step.class_name.as_str()).collect::<Vec<_>>(),
+        ["lathe", "mill"]
+    );
+    assert_eq!(draft.open_steps, [0]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn confirming_a_short_lead_time_does_not_shrink_the_work() {
+    let shop = Shop::start(1).await;
+    let id = shop.create(vec![untimed(1)]).await.id;
+    let row = shop.ask(&id, &["p-1"]).await.rows.remove(0);
+
+    let mut plan_days = Vec::new();
+    for lead_days_confirmed in [false, true] {
+        let request = v1::AnswerEnquiryRequest {
+            preview: true,
+            lead_days_confirmed,
+            ..priced(&row, "p-1", 500_000, 1)
+        };
+        plan_days.push(
+            api(&shop, "member:acme").answer_enquiry(request).await.unwrap().into_inner().plan_lead_days,
+        );
+    }
+    assert!(plan_days[0] > 1 && plan_days[1] == plan_days[0], "{plan_days:?}");
 }

@@ -1,41 +1,72 @@
-//! A plant that has stated a lead time is not late before it ends, whatever earlier time the plan offers.
+//! A plant that has stated a lead time is overdue when that ends, and not before.
+//!
+//! Its agreed start is the last one that keeps the lead time with a reserve. An earlier place is an
+//! offer, so work that the plant leaves for later moves there, and keeps its machine time.
 
 use super::*;
+use crate::base::window::floor_tick;
+
+/// The lent time that an agreed start leaves before the lead time ends, besides a share of the work.
+const RESERVE_S: i64 = 8 * 3600;
+const RESERVE_PERCENT: i64 = 30;
 
 #[doc(hidden)]
 impl State {
     /// When the plant of an operation must have finished its job; None if it stated no lead time.
-    /// Pieces that reach it late move that time.
+    /// Delays of the buyer or of an earlier plant move that time.
     pub fn lead_time_end(&self, lot: &Booking, operation: u32) -> Option<i64> {
-        let t = self.traveller(lot.id)?;
-        self.lead_time_end_in(t, lot, operation)
+        lot.order.booked_answer()?;
+        self.lead_time_end_in(self.traveller(lot.id)?, lot, operation)
     }
 
-    /// When that plant must start the operation to finish by then.
+    /// When that plant should start the operation.
     pub fn latest_start(&self, lot: &Booking, operation: u32) -> Option<i64> {
-        let t = self.traveller(lot.id)?;
-        self.latest_start_in(t, lot, operation)
+        let mut start = self.lead_time_end(lot, operation)?;
+        let job = self.traveller(lot.id)?.job_of(lot.id, operation)?;
+        let mut reserve_s = RESERVE_S;
+
+        for k in job.operations.iter().rev().filter(|k| **k >= operation).map(|k| *k as usize) {
+            let ends_by = start - lot.order.route.get(k)?.wait_s;
+            start = self.last_start_before(lot, k, ends_by, std::mem::take(&mut reserve_s))?;
+        }
+        Some(start)
+    }
+
+    /// Counts back through the lent time of an operation's machine, at most to its planned start.
+    fn last_start_before(&self, lot: &Booking, k: usize, ends_by: i64, reserve_s: i64) -> Option<i64> {
+        let place = lot.steps.get(k)?.place.as_ref()?;
+        let station = self.stations().get(&place.machine)?;
+        let work_s = price::reckon(&lot.order.planned(k), lot.order.quantity, &station.machine).work_s;
+
+        let mut left_s = work_s * (100 + RESERVE_PERCENT) / 100 + reserve_s;
+        let windows: Vec<_> = station.open.between(place.start, ends_by).collect();
+        for window in windows.iter().rev() {
+            if left_s <= window.length() {
+                return Some(floor_tick(window.end - left_s));
+            }
+            left_s -= window.length();
+        }
+        Some(place.start)
     }
 
     pub(super) fn lead_time_end_in(&self, t: &Traveller, lot: &Booking, operation: u32) -> Option<i64> {
         lot.order.booked_answer().filter(|_| !lot.is_remake)?;
         let job = t.job_of(lot.id, operation)?;
         let lead = self.ask_lead_time(&lot.order, operation, &job.plant)?;
+        let ends_at = lead.ends_at + self.delay_s(lot.id, |delay| delay.party.is_buyer());
 
-        let sent = t.route(lot.id).filter(|leg| leg.ends_stage(lot.id, job.first()) && leg.sent_at != 0);
-        let ends = sent.map(|leg| self.closing_time_after(&job.plant, self.arrival(leg), lead.days));
-        Some(ends.fold(lead.ends_at, i64::max))
+        let first = job.first();
+        let from_plant =
+            t.route(lot.id).filter(|leg| first > 0 && leg.ends_stage(lot.id, first) && leg.sent_at != 0);
+        let later_ends =
+            from_plant.map(|leg| self.closing_time_after(&job.plant, self.arrival(leg), lead.days));
+        Some(later_ends.fold(ends_at, i64::max))
     }
 
-    pub(super) fn latest_start_in(&self, t: &Traveller, lot: &Booking, operation: u32) -> Option<i64> {
-        let mut start = self.lead_time_end_in(t, lot, operation)?;
-        let job = t.job_of(lot.id, operation)?;
-
-        for k in job.operations.iter().rev().filter(|k| **k >= operation) {
-            let step = lot.order.route.get(*k as usize)?;
-            let work_s = u32::try_from(step.lot_time_s(lot.order.quantity)).ok()?;
-            start = self.working_before(Some(&job.plant), start - step.wait_s, work_s);
-        }
-        Some(start)
+    /// Whether a party has work on a lot whose lead time has not ended. Its timing is then its own affair.
+    pub(super) fn is_within_lead_time(&self, t: &Traveller, lot: &Booking, party: &Account) -> bool {
+        let mut own = (0..lot.steps.len() as u32)
+            .filter(|k| t.job_of(lot.id, *k).is_some_and(|job| job.account() == *party));
+        own.any(|k| self.lead_time_end_in(t, lot, k).is_some_and(|end| self.now <= end))
     }
 }

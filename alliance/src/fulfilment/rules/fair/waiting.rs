@@ -149,8 +149,10 @@ impl State {
         Some(match unsent.filter(|leg| k > 0 || !leg.from.keeper.is_buyer() || self.must_send(t, lot)) {
             _ if job.first_article == Some(FirstArticle::Submitted) => allow(buyer, WaitReason::Answer, 0),
             _ if is_running(lot) => {
-                let stated = self.lead_time_end_in(t, lot, k).unwrap_or(0);
-                allow(job.account(), WaitReason::Finish, record.finish_by.max(stated))
+                // A wait for first-article approval is not in the lead time.
+                let approved_by = job.first_article.map_or(0, |_| record.finish_by);
+                let stated = self.lead_time_end_in(t, lot, k).map(|end| end.max(approved_by));
+                allow(job.account(), WaitReason::Finish, stated.unwrap_or(record.finish_by))
             }
             _ if job.counter.is_some() => allow(buyer, WaitReason::Answer, 0),
             _ if job.stage == JobStage::Offered => allow(job.account(), WaitReason::Answer, 0),
@@ -171,8 +173,7 @@ impl State {
                 let start = self.agreed_start(lot, k).unwrap_or(place.start);
                 let is_late = at > start + STAYS_S;
                 let until = if is_late { self.working_after(Some(&job.plant), at, restart_s) } else { start };
-                let stated = self.latest_start_in(t, lot, k).unwrap_or(0);
-                allow(job.account(), WaitReason::Start, until.max(stated))
+                allow(job.account(), WaitReason::Start, self.lead_time_end_in(t, lot, k).unwrap_or(until))
             }
         })
     }
@@ -282,7 +283,11 @@ impl State {
             }
             _ => member,
         };
-        self.set_back(&was, party.unwrap_or(Account::Fee), 0);
+
+        let party = party.unwrap_or(Account::Fee);
+        if !self.is_within_lead_time(t, lot, &party) {
+            self.set_back(&was, party, 0);
+        }
     }
 
     /// Moves the time for which a plant seemed to wait idly into the disagreement about the pieces that it waited for.

@@ -81,7 +81,10 @@ impl<'a> Queues<'a> {
 
         let sooner = match self.state.ready_from(lot, operation as u32) {
             Some(ready) => Some(ready.max(self.state.now() + station.shortest_notice_s())),
-            None => self.unready_from(step, station),
+            None => {
+                let pieces_due = self.state.pieces_due(&lot.order, operation).unwrap_or(0);
+                self.unready_from(step, station).map(|from| from.max(pieces_due))
+            }
         };
         let sooner = sooner.unwrap_or(LATEST).max(available_from(self.state, station)).max(self.from);
         let floor = sooner

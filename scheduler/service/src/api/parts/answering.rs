@@ -97,14 +97,13 @@ pub(crate) async fn answer(
     Ok(response)
 }
 
-/// An answer with a lead time and no route takes the draft's route, and its blank unless it has one.
+/// An answer without a route takes the draft's route, and its blank unless it has one.
 fn with_drafted_route(
     state: &State,
     enquiry: &Enquiry,
     mut request: v1::AnswerEnquiryRequest,
 ) -> v1::AnswerEnquiryRequest {
-    let needs_route =
-        request.route.is_empty() && (request.lead_days > 0 || request.preview) && !request.decline;
+    let needs_route = request.route.is_empty() && !request.decline && state.has(Feature::LeadTimes);
     let asked = enquiry.plants.iter().find(|asked| needs_route && asked.plant.as_str() == request.plant_id);
     let Some(asked) = asked else { return request };
     let draft = answer_drafts::draft(state, enquiry, &asked.plant).answer.unwrap_or_default();
@@ -144,8 +143,8 @@ fn prepare(
     let suggested = route.suggested_price();
     if let Some(by_use_fen) = by_use_fen.filter(|_| !request.confirmed && !request.preview) {
         State::question_piece_price(request.fen_per_piece, by_use_fen)?;
-    } else if let Some(last) = suggested.filter(|_| !request.confirmed && !request.preview) {
-        question_change(request.fen_per_piece, last)?;
+    } else if let Some(last_fen) = route.last_fen().filter(|_| !request.confirmed && !request.preview) {
+        question_change(request.fen_per_piece, last_fen)?;
     }
 
     let has_lead_times = route.state.has(Feature::LeadTimes);
@@ -157,22 +156,21 @@ fn prepare(
     let mut answer = answer.clone();
     if !untimed.is_empty() {
         check_needs_no_times(&request)?;
-        let insisted_days = request.lead_days_confirmed.then_some(request.lead_days);
-        answer.work = Some(Arc::new(route.with_derived_times(request.fen_per_piece, insisted_days)));
+        answer.work = Some(Arc::new(route.with_derived_times(request.fen_per_piece)));
     }
     Ok(Prepared { command: with_terms(answer, request, untimed)?, by_use_fen, suggested })
 }
 
 /// Questions a price that is far from the plant's last one. An estimate is too rough to question anything.
-fn question_change(fen: i64, last: SuggestedPrice) -> Result<(), Refusal> {
-    if last.is_rough || State::question_piece_price(fen, last.fen).is_ok() {
+fn question_change(fen: i64, last_fen: i64) -> Result<(), Refusal> {
+    if State::question_piece_price(fen, last_fen).is_ok() {
         return Ok(());
     }
 
     let accepted = msg!(
         "accepted-if-confirmed-last-price",
         "a price nearer to your last one of {last_fen}, or this one if you confirm it",
-        last_fen = last.fen; fen
+        last_fen; fen
     );
     Err(Refusal::of_field(Reason::InvalidField, "fen_per_piece", fen, accepted.confirmable()))
 }

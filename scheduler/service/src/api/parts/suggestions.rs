@@ -19,8 +19,6 @@ const DAY_S: i64 = 86_400;
 const NOMINAL_FEN_PER_HOUR: i64 = 12_000;
 /// A derived time has this setup, or a quarter of the whole if that is less.
 const SETUP_S: i64 = 20 * 60;
-/// A lead time that the plant insists on limits a derived time to this much for each day.
-const SHIFT_S: i64 = 8 * HOUR_S;
 /// What a suggested lead time adds to the plan's, for programs, tools and mishaps.
 const MARGIN_DAYS: u32 = 2;
 /// How far ahead the plan is searched.
@@ -99,6 +97,11 @@ impl Route<'_> {
         is_same.then_some(given)
     }
 
+    /// The plant's present or last fixed price for these operations, at any quantity.
+    pub(super) fn last_fen(&self) -> Option<i64> {
+        self.earlier().map(|given| given.fen_per_piece).filter(|fen| *fen > 0)
+    }
+
     /// The last price, or else the plant's rates for the stated times or for an estimate.
     pub(super) fn suggested_price(&self) -> Option<SuggestedPrice> {
         let by_use = self.by_use_fen().map(|fen| SuggestedPrice { fen, is_rough: false });
@@ -144,12 +147,11 @@ impl Route<'_> {
     }
 
     /// The work with times for its untimed operations: what the rest of the price buys at the plant's rates.
-    pub(super) fn with_derived_times(&self, fen_per_piece: i64, insisted_days: Option<u32>) -> Order {
+    pub(super) fn with_derived_times(&self, fen_per_piece: i64) -> Order {
         let untimed = self.untimed_steps();
         let count = untimed.len().max(1) as i64;
         let lot_fen = fen_per_piece.saturating_mul(self.work.quantity);
         let step_fen = lot_fen.saturating_sub(self.timed_fen().unwrap_or(0)).max(lot_fen / 10) / count;
-        let most_s = insisted_days.map_or(OPERATION_MAX_S, |days| i64::from(days) * SHIFT_S / count);
 
         let mut work = self.work.clone();
         for k in untimed.into_iter().map(|k| k as usize) {
@@ -161,7 +163,7 @@ impl Route<'_> {
             match self.firm_step(k) {
                 Some(firm) => copy_times(firm, &mut work.route[k]),
                 None => {
-                    let stated_s = lot_s.clamp(0, most_s.min(OPERATION_MAX_S)) * speed_permille / 1000;
+                    let stated_s = lot_s.clamp(0, OPERATION_MAX_S) * speed_permille / 1000;
                     set_lot_time(&mut work.route[k], stated_s.min(OPERATION_MAX_S), self.work.quantity);
                 }
             }
