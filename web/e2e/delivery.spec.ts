@@ -95,6 +95,11 @@ test('a purchase is priced, sent, received and billed as one delivery', async ({
   await button(flange, 'Damaged').click();
   await flange.locator('[type=file]').setInputFiles(drawing('A'));
   await expect(flange.getByRole('progressbar')).toHaveCount(0);
+  await expect(flange).toContainText(drawing('A').name);
+
+  await page.reload();
+  await button(page, 'Receive and accept').click();
+  await expect(flange.getByLabel('Rejected pieces')).toHaveValue('２');
   await confirm(page, 'Reject 2, accept the rest');
 
   const ends = await Promise.all(bookings.map(fulfilmentOf));

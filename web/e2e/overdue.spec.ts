@@ -9,7 +9,7 @@ import { ShopFloorService } from '../src/gen/millpool/v1/shopfloor_pb';
 import { Cluster, midMonthClock } from './support/cluster';
 import { addShop, BUYER, CONTACT, OPERATOR, PLANNER, region, seedRules, todo } from './support/jobs';
 import { book, id, openAs, tokenOf } from './support/seed';
-import { bookShafts, TURNER } from './support/steps';
+import { bookShafts, stepsOf, TURNER } from './support/steps';
 import { expect, test } from './support/test';
 
 const DAY_S = 86_400;
@@ -81,7 +81,7 @@ test('parts that are made and not sent are late everywhere, and are not billed',
 
   await openAs(page, cluster, OPERATOR, '/orders');
   await expect(region(page, 'At risk').getByRole('row', { name: 'PO-2701 · 转接板' })).toContainText(
-    '3 days late · The plant has not sent the parts',
+    '3 days late · The parts have not arrived',
   );
   const { total, overdue } = await cluster.client(LearningService).getPromiseHistory({});
   expect([total?.kept, overdue]).toEqual([0, 1]);
@@ -91,4 +91,32 @@ test('parts that are made and not sent are late everywhere, and are not billed',
   await expect(page.getByRole('group', { name: 'Pool orders on time' })).toHaveText(
     /time0 \/ 1As promised · 1 at risk$/,
   );
+
+  const [buyer, plant] = [await tokenOf(cluster, BUYER), await tokenOf(cluster, PLANNER)];
+  const { perform } = stepsOf(cluster, bookingId, buyer, [plant, plant]);
+  const line = page.getByRole('row', { name: '转接板' });
+
+  await test.step('they stay late on their way', async () => {
+    await perform(plant, Action.SEND);
+    await openAs(page, cluster, OPERATOR, '/orders');
+    await expect(region(page, 'At risk')).toContainText('3 days late');
+
+    await openAs(page, cluster, BUYER, `/orders/${bookingId}`);
+    await expect(page.locator('.risk-banner')).toContainText('3 days late');
+    await expect(page.locator('.status-pill', { hasText: '3 days late' })).toBeVisible();
+    await expect(why).toContainText('The parts left only on');
+  });
+
+  await test.step('once they have arrived, the list keeps the promised date and the delay', async () => {
+    await openAs(page, cluster, BUYER, '/purchases');
+    await expect(line.locator('.status-pill')).toHaveText(['3 days late']);
+    const promised = await line.locator('.bought-date').innerText();
+
+    await perform(buyer, Action.RECEIVE);
+    await perform(buyer, Action.ACCEPT_PARTS);
+    await page.reload();
+    await expect(line.locator('.status-pill')).toHaveText(['Completed', '3 days late']);
+    await expect(line.locator('.bought-date')).toHaveText(promised);
+    await expect(page.locator('.risk-banner')).toHaveCount(0);
+  });
 });

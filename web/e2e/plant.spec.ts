@@ -121,6 +121,36 @@ test('a new plant is lending after six taps, without leaving its first page', as
   expect(await taps()).toBe(6);
 });
 
+test('a reload keeps the machine and the shifts that were typed', async ({ page }) => {
+  const shop = await pool.shop();
+  const dialog = page.getByRole('dialog');
+  await shop.open(page);
+  await fillSite(page);
+  await button(page, 'Create plant').click();
+
+  await button(page, 'Add a machine').click();
+  await dialog.getByLabel('Machine name').fill('1号数车');
+  await dialog.getByLabel('Machine class').click();
+  await page.getByTitle('Lathe', { exact: true }).click();
+  await dialog.getByLabel('Turning diameter').fill('320');
+  await dialog.getByLabel('Turning length').fill('750');
+  await dialog.getByLabel('Rate (¥/h)', { exact: true }).fill('90');
+
+  await page.reload();
+  await button(page, 'Add a machine').click();
+  await expect(dialog.getByLabel('Turning diameter')).toHaveValue('320');
+  await confirm(page, 'Save');
+
+  const start = page.locator('input[id$="_start"]');
+  await start.fill('07:30');
+  await page.reload();
+  await expect(start).toHaveValue('07:30');
+
+  await page.getByRole('link', { name: 'Add more machines' }).click();
+  await button(page, 'Add a machine').click();
+  await expect(dialog.getByLabel('Machine name')).toHaveValue('');
+});
+
 test('machines and plants are added in forms, and the chosen plant is remembered', async ({ page }) => {
   const shop = await pool.shop(['mill', 'lathe']);
   const dialog = page.getByRole('dialog');

@@ -186,13 +186,15 @@ test('a booked purchase lists each part once, as it is now', async ({ page, star
   await act(page, 'Answer a rejection', 'Credit');
 
   await openAs(page, cluster, BUYER, path);
-  await expect(part).toContainText(`${UNIT_PRICE}Amount ¥980.00Status Completed`);
-  await expect(extraLine(page, 'Credits and adjustments')).toContainText(/-¥\d/);
+  await expect(part).toContainText(/Pieces 18 \/ 20.*Amount ¥882\.00Date .*Status Completed/);
+  await expect(part).toContainText(UNIT_PRICE);
+  await expect(extraLine(page, 'Fees and credits')).toHaveCount(0);
   await expect(page.getByRole('main').getByText('压板').filter({ visible: true })).toHaveCount(1);
 
   const total = await region(page, 'Total').getByRole('status').innerText();
   await visit(page, '/purchases');
   await expect(page.getByRole('main')).toContainText(total);
+  await expect(page.locator('.bought-amount')).toContainText(/^¥882\.00/);
 });
 
 test('an order with the buyer’s own number and line links to its purchase', async ({ page, start }) => {

@@ -61,7 +61,9 @@ async function seed(cluster: Cluster) {
 async function agreedAmounts(page: Page, cluster: Cluster, bookingId: string): Promise<Record<string, number>> {
   const chargedFen = Number((await cluster.client(BillingService).getCharges({ bookingId })).totalFen);
   await openAs(page, cluster, BUYER, '/purchases');
+  await expect(page.locator('.bought-amount')).toContainText('Late credit');
   const listed = await amountsOf(page.getByRole('table', { name: 'Purchases' }));
+  const extras = await page.locator('.bought-amount').innerText();
 
   await page.getByRole('link', { name: 'Billing' }).click();
   const {
@@ -71,7 +73,11 @@ async function agreedAmounts(page: Page, cluster: Cluster, bookingId: string): P
     ...parts
   } = await amountsOf(page.getByRole('table', { name: 'Parts' }));
   const sumFen = Object.values(parts).reduce((sum, fen) => sum + fen, 0);
-  expect([listed.Amount, Amount, sumFen]).toEqual([chargedFen, chargedFen, chargedFen]);
+  const listedFen = extras.match(/-?¥[\d,.]+/g)!.reduce((sum, text) => sum + Number(text.replace(/[¥,.]/g, '')), 0);
+  expect([listedFen, Amount, sumFen]).toEqual([chargedFen, chargedFen, chargedFen]);
+  expect(Math.round(listed.Amount / Quantity)).toBe(unitFen);
+  expect(extras).toContain(`Freight +¥${(parts.Freight / 100).toFixed(2)}`);
+  expect(extras).toContain(`Late credit -¥${(-parts['Late credit'] / 100).toFixed(2)}`);
   expect([listed['Unit price'], parts.Subtotal]).toEqual([unitFen, unitFen * Quantity]);
 
   const onPaper = await amountsOf(await printed(page));

@@ -111,6 +111,13 @@ test('a turned and milled part is priced by two plants, delivered and repeated @
     await expect(turner.getByLabel('Price per piece')).toHaveValue(/^[1-9]/);
     await expect(turner.getByLabel('Lead time')).toHaveValue(/^[1-9]/);
 
+    await button(turner, 'Add a step').click();
+    await expect(turner.getByRole('menuitem')).toHaveCount(8);
+    await turner.getByLabel('Find another step').fill('增材');
+    await expect(turner.getByRole('menuitem')).toHaveText(['3D printer']);
+    await button(turner, 'Add a step').click();
+    await expect(turner.getByRole('menuitem')).toHaveCount(0);
+
     await addStep(turner, 'Mill');
     await fill(turner, { 'Material per piece': '8', 'Price per piece': '12', 'Lead time': `${TURNING_DAYS}` });
     await expect(turner.getByLabel('Price of a delivery')).toHaveCount(0);
@@ -136,6 +143,20 @@ test('a turned and milled part is priced by two plants, delivered and repeated @
     await sendAnswer(miller);
   });
 
+  await test.step('the buyer passes its reply on to the second plant', async () => {
+    const withMiller = flange.getByRole('group', { name: '北碚机械' });
+    await openAs(buyer, cluster, BUYER, purchasePath);
+    await expect(flange).toContainText('To pass on');
+    await openDetails(flange);
+    await expect(withMiller).toContainText('北碚机械 has not seen');
+
+    await button(flange, 'Pass it on').click();
+    await expect(withMiller.getByRole('textbox')).toHaveValue(`${QUESTION}\n${REPLY}`);
+    await button(withMiller, 'Send').click();
+    await expect(withMiller.getByRole('listitem')).toContainText(REPLY);
+    await expect(flange).not.toContainText(/pass (it )?on/i);
+  });
+
   const priceFen = await test.step('the buyer sees one price and one date, and books', async () => {
     await openAs(buyer, cluster, BUYER, purchasePath);
     await expect(flange).toContainText(BOTH_PRICES);
@@ -146,6 +167,15 @@ test('a turned and milled part is priced by two plants, delivered and repeated @
   });
 
   await test.step('the pieces are turned, taken across, milled and delivered', async () => {
+    await openAs(buyer, cluster, BUYER, '/orders/b000001');
+    await expect(region(buyer, 'Progress')).toContainText('No pieces yet');
+    await expect(region(buyer, 'Progress')).not.toContainText('pcs at');
+    await expect(region(buyer, 'Messages before the order').locator('.small-print')).toHaveText([
+      /· 嘉陵精密$/,
+      /→ 嘉陵精密$/,
+      /→ 北碚机械$/,
+    ]);
+
     await make(turner, 1);
     await act(turner, 'Send workpieces', 'Sent');
     await make(miller, 2);
@@ -174,6 +204,12 @@ test('a turned and milled part is priced by two plants, delivered and repeated @
     await cluster.skipAhead(8 * DAY_S);
     await openAs(buyer, cluster, BUYER, purchasePath);
     await button(buyer, 'Buy again').click();
+    await expect(region(buyer, 'Total')).toContainText('¥700.00At the last prices, before freight');
+    await buyer.getByRole('button', { name: /^Ask plants/ }).click();
+    await expect(buyer.getByRole('dialog')).toContainText(/→.*北碚机械/);
+    await expect(buyer.getByRole('dialog')).not.toContainText('Lacks a machine');
+    await buyer.keyboard.press('Escape');
+
     await flange.getByRole('button', { name: /^Ask .* to confirm/ }).click();
     await expect(flange).toContainText('Waiting for plants');
 

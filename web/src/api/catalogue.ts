@@ -28,6 +28,7 @@ const HAN = /\p{Script=Han}{2}/u;
 
 /** An entry's name: in Chinese its first Chinese alias, unless it is a grade such as 6061. */
 export function entryName(entry: CatalogueEntry, t: Translate): string {
+  if (entry.id === '3d-printer') return t('3D printer', '3D 打印');
   if (/\d/.test(entry.id)) return entry.id;
   // Plants call only a machine without a tool changer 铣床, and the class has both kinds.
   if (entry.id === 'mill') return t('Mill', '加工中心/铣床');

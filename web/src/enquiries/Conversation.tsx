@@ -10,6 +10,7 @@ import { load, save } from '../lib/storage';
 import { joined } from '../lib/text';
 import { ProblemAlert } from '../ui/ProblemAlert';
 import { enquiryService } from './api';
+import { passedText, unsharedWith } from './unshared';
 import './conversation.css';
 
 const TEXT_CHARS_MAX = 500;
@@ -29,6 +30,20 @@ function Message({ message, author, isOwn }: { message: EnquiryMessage; author: 
       <small>{joined(author, format.dateTime(message.sentAtS))}</small>
       {message.text}
     </li>
+  );
+}
+
+/** Conversations are private, so the buyer decides what a plant's partner learns. */
+function PassOn({ name, onPress }: { name: string; onPress: () => void }): ReactNode {
+  const t = useT();
+
+  return (
+    <div role="note" className="row import-warning">
+      {t(`${name} has not seen what you told the other plant.`, `${name}看不到您给另一家工厂的留言。`)}
+      <Button size="small" onClick={onPress}>
+        {t('Pass it on', '转告')}
+      </Button>
+    </div>
   );
 }
 
@@ -61,16 +76,25 @@ function MessageBox({ enquiry, plant, isBuyer, onSent, storageKey }: Props & { s
     : t('Ask the buyer', '向需求方提问');
   const begin = (): void => setOpened(true);
 
+  const unshared = isBuyer && !text ? unsharedWith(enquiry, plant) : [];
+  const passOn = unshared.length > 0 && (
+    <PassOn name={plant.plantName} onPress={() => change(passedText(unshared, TEXT_CHARS_MAX))} />
+  );
+
   if (!isOpened && !isReplyDue && !text)
     return (
-      <button type="button" className="conversation-start" onClick={begin}>
-        {label}
-      </button>
+      <>
+        {passOn}
+        <button type="button" className="conversation-start" onClick={begin}>
+          {label}
+        </button>
+      </>
     );
 
   const boxLabel = isReplyDue ? t('Your reply', '回复') : label;
   return (
     <>
+      {passOn}
       <div className="conversation-box">
         <Input.TextArea
           autoSize={{ maxRows: 6 }}

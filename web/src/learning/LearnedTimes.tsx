@@ -69,7 +69,9 @@ export function LearnedTimes({ buyerName }: { buyerName?: (id: string) => string
           : t('The alliance plans with the stated times only.', '联盟目前仅按填报工时排产。')}
       </div>
       {!programs && buyers.length + parts.length + machines.length === 0 && (
-        <div className="panel empty-note">{t('No finished work has been timed yet.', '暂无完工工时记录。')}</div>
+        <div className="panel empty-note">
+          {t('No work with stated times has been finished yet.', '暂无按填报工时下单的完工记录。')}
+        </div>
       )}
       <Ratios
         title={t('Stated times', '填报工时')}

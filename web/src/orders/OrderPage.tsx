@@ -23,11 +23,13 @@ import { Facts } from '../ui/Facts';
 import { Loaded, Loading } from '../ui/Loaded';
 import { Page } from '../ui/Page';
 import { Section } from '../ui/Section';
+import { arrivalOf } from './arrival';
 import { AskPlant, useOverdueAssignment } from './AskPlant';
 import { BookingOvertime } from './BookingOvertime';
 import { Disturbances } from './Disturbances';
 import Explanation from './Explanation';
 import { HoldNotice } from './HoldNotice';
+import { LateDispatch } from './LateDispatch';
 import { useBooking, useBookingWatch } from './live';
 import { Notes } from './Notes';
 import { OrderActions } from './OrderActions';
@@ -83,6 +85,7 @@ function Summary({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
     booking.atRisk || !fulfilment?.jobs.some(({ finishByS, stage }) => finishByS > 0 && stage < JobStage.RUNNING);
   const isCompleted = booking.status === BookingStatus.COMPLETED;
   const isArrival = promisesArrival(booking);
+  const arrival = isArrival && isCompleted ? arrivalOf(fulfilment) : undefined;
   const likely = isArrival ? t('Can arrive from', '预计最早到货') : t('Likely completion', '预计完工');
   const planned = completesAtS ? format.dateTime(completesAtS) : t('To be replanned', '待重新排产');
   return (
@@ -96,7 +99,11 @@ function Summary({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
           likelyByS > 0
             ? [likely, isForecast && format.dateTime(likelyByS)]
             : [t('Planned completion', '预计完工'), isForecast && isOpen(booking) && planned],
-          [t('Completed on', '完工时间'), isCompleted && planned],
+          [t('Completed on', '完工时间'), isCompleted && !arrival && planned],
+          [
+            arrival?.isReceived ? t('Arrived on', '到货时间') : t('Expected to arrive', '预计到货'),
+            arrival && format.dateTime(arrival.atS),
+          ],
           [t('Good pieces', '合格数量'), isCompleted && delivery?.piecesGood],
           [t('Unit price', '单价'), promise?.price && format.money(unitPriceFen(promise.price, order!.quantity))],
           [t('Price at most', '价格上限'), format.money(promise?.price?.totalFen ?? 0)],
@@ -118,6 +125,9 @@ function Why({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfilmen
   const overdue = useOverdueAssignment(booking);
   const isLate = [booking.completesAtS, booking.promise?.byS ?? 0n].some((time) => time > booking.order!.dueS);
   const isUnsent = booking.atRisk && booking.status === BookingStatus.COMPLETED;
+  const arrival = isUnsent && arrivalOf(fulfilment);
+  if (arrival) return <LateDispatch sentAtS={arrival.sentAtS} />;
+
   // A plant's answer has settled the price and the date.
   const isSettled = booking.order?.options?.answer && !booking.atRisk;
   if (!(isOpen(booking) || isUnsent) || isSettled || !mayAct) return null;

@@ -18,6 +18,11 @@ export function isShort({ status, delivery, order }: Booking): boolean {
   return !delivery.acceptedShort && delivery.piecesGood < order.quantity;
 }
 
+/** The date that a list shows: the promise, unless the order was called off. */
+export function promisedDateOf(booking: Booking): bigint | undefined {
+  return isOpen(booking) || booking.status === BookingStatus.COMPLETED ? booking.promise?.byS : undefined;
+}
+
 /** Production is over, and the parts are not accepted yet. */
 export function isClosing({ stage }: Booking): boolean {
   return stage === OrderStage.IN_DELIVERY || stage === OrderStage.TO_INSPECT || stage === OrderStage.TO_RESOLVE;
@@ -56,10 +61,14 @@ export function OrderStatus({ booking, risk = booking }: { booking: Booking; ris
   const t = useT();
   const [tone, label] = standing(booking, t);
   const alarm = risk.lateS > 0n ? lateText(risk.lateS, t) : risk.atRisk && t('At risk', '交期有风险');
+  const isAwaited = isOpen(booking) || booking.stage === OrderStage.IN_DELIVERY;
+  const wasLate = booking.status === BookingStatus.COMPLETED && booking.lateS > 0n;
+
   return (
     <span className="row" style={{ display: 'inline-flex', gap: 4 }}>
       <Pill tone={tone}>{label}</Pill>
-      {alarm && (isOpen(booking) || booking.stage === OrderStage.IN_DELIVERY) && <Pill tone="bad">{alarm}</Pill>}
+      {isAwaited && alarm && <Pill tone="bad">{alarm}</Pill>}
+      {!isAwaited && wasLate && <Pill tone="warning">{lateText(booking.lateS, t)}</Pill>}
     </span>
   );
 }

@@ -38,14 +38,16 @@ function PlantChoice({ row, plants: { eligible, plantIds, refusal }, onChange }:
   const describe = ({ hasMadePart, classIds }: EligiblePlant): string =>
     joined(hasMadePart && t('Has made this part', '做过该零件'), ...classIds.map(names.className));
 
-  function doubts({ wasSilent, hasDeclined, lackingClassIds, unlisted }: EligiblePlant): string {
+  function doubts({ plantId, wasSilent, hasDeclined, lackingClassIds, unlisted }: EligiblePlant): string {
+    // A plant that had a share of the last price needs no more than it had then.
+    const hadShare = editor.storedRow(row)?.lastPrice?.plantIds.includes(plantId);
     const lacking = lackingClassIds.map((id) => names.className(id)).join(t(', ', '、'));
 
     return joined(
       wasSilent && t('Did not answer last time', '上次未回复'),
       hasDeclined && t('Has declined this part', '已谢绝该零件'),
-      lacking && t(`Lacks a machine (${lacking})`, `没有${lacking}`),
-      unlisted?.material && t('Does not list this material', '价目表中无此材料'),
+      !hadShare && lacking && t(`Lacks a machine (${lacking})`, `没有${lacking}`),
+      !hadShare && unlisted?.material && t('Does not list this material', '价目表中无此材料'),
     );
   }
 

@@ -156,7 +156,7 @@ export function Summary({ prices, booked }: Props & { booked: Booked[] }): React
   const waiting = rows.filter(({ stage }) => stage === RowStage.ASKED).length;
   const bookedFen = booked.reduce((fen, { totalFen }) => fen + totalFen, 0n);
   const isComplete = booked.length > 0 && booked.length === editor.rows.length;
-  const hasModels = editor.rows.some(({ measured }) => measured);
+  const hasEstimates = editor.rows.some(({ measured }) => measured) || rows.some(({ lastPrice }) => lastPrice);
   const quotations = quotationNumbers.map((number) => (
     <div key={number} className="purchase-quotation">
       <Link to={`/purchases/${number}`}>{number}</Link>
@@ -174,7 +174,7 @@ export function Summary({ prices, booked }: Props & { booked: Booked[] }): React
           {format.money(bookedFen)}
         </div>
       )}
-      <Suspense>{hasModels && !isComplete && <IndicatedTotal prices={prices.data} />}</Suspense>
+      <Suspense>{hasEstimates && !isComplete && <IndicatedTotal prices={prices.data} />}</Suspense>
       <AskButton />
       {prices.error && (
         <ProblemAlert problem={problemOf(prices.error)} style={{ margin: 0 }} onRetry={() => void prices.refetch()} />

@@ -4,7 +4,6 @@ import { AccountKind, type Statement, type StatementPart } from '../../gen/millp
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
 import { matches } from '../../lib/search';
-import { joined } from '../../lib/text';
 import { Pill } from '../../ui/Pill';
 import { type Column, PlainTable } from '../../ui/PlainTable';
 import { SearchBox } from '../../ui/SearchBox';
@@ -12,20 +11,17 @@ import { Section } from '../../ui/Section';
 import { amountColumn } from '../Amount';
 import { Lines } from '../lines/Lines';
 import { extrasOf } from './partAmounts';
-import { accountWords } from './words';
+import { accountWords, titleOf } from './words';
 
 const byNumber = new Intl.Collator('zh', { numeric: true });
 
-function titleOf({ reference, part, bookingId }: StatementPart): string {
-  return joined(reference, part) || bookingId;
-}
-
 /** On a phone, this cell also holds the columns that do not fit. */
-function PartCell({ part, buyer }: { part: StatementPart; buyer?: string }): ReactNode {
+function PartCell({ part, buyer, isNet }: { part: StatementPart; buyer?: string; isNet: boolean }): ReactNode {
   const t = useT();
   const { money } = useFormat();
   const { quantity, piecePriceFen, workFen, deliveries, piecesUnsent } = part;
-  const work = piecePriceFen === undefined ? t('Subtotal', '货款') : `${quantity} × ${money(piecePriceFen)} =`;
+  const each = isNet ? t('net income per piece ', '每件净收入 ') : '';
+  const work = piecePriceFen === undefined ? t('Subtotal', '货款') : `${quantity} × ${each}${money(piecePriceFen)} =`;
 
   return (
     <div className="billing-text billed-part">
@@ -59,6 +55,7 @@ export function Parts({ statement }: { statement: Statement }): ReactNode {
   const { lines, buyerNames } = statement;
   const parts = [...statement.parts].sort((a, b) => byNumber.compare(a.reference, b.reference));
   const account = statement.account!;
+  const isNet = account.kind === AccountKind.MEMBER;
 
   function buyerOf({ buyerId }: StatementPart): string {
     return account.kind === AccountKind.BUYER ? '' : (buyerNames[buyerId] ?? buyerId);
@@ -79,12 +76,12 @@ export function Parts({ statement }: { statement: Statement }): ReactNode {
   const columns: Column<StatementPart>[] = [
     {
       title: t('Purchase and part', '采购单号与图号'),
-      cell: (part) => <PartCell part={part} buyer={buyerOf(part)} />,
+      cell: (part) => <PartCell part={part} buyer={buyerOf(part)} isNet={isNet} />,
       total: () => (search ? t('Total of the matches', '筛选结果合计') : t('Total', '合计')),
     },
     { title: t('Quantity', '数量'), isExtra: true, isFigure: true, cell: (part) => part.quantity || '–' },
     {
-      title: t('Unit price', '单价'),
+      title: isNet ? t('Net income per piece', '每件净收入') : t('Unit price', '单价'),
       isExtra: true,
       isFigure: true,
       cell: ({ piecePriceFen }) => (piecePriceFen === undefined ? '–' : format.money(piecePriceFen)),

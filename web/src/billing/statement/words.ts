@@ -1,5 +1,12 @@
-import { AccountKind } from '../../gen/millpool/v1/billing_pb';
+import { AccountKind, type StatementPart } from '../../gen/millpool/v1/billing_pb';
 import type { Translate } from '../../i18n';
+import { joined } from '../../lib/text';
+
+export function titleOf({ reference, part, bookingId }: StatementPart): string {
+  // An imported order's reference has its part already.
+  const namesPart = ` ${reference} `.includes(` ${part} `);
+  return joined(reference, !namesPart && part) || bookingId;
+}
 
 /** A statement's headings, from the point of view of the account's holder. */
 export function accountWords(kind: AccountKind, t: Translate): Record<'amount' | 'total' | 'paid', string> {

@@ -4,8 +4,10 @@ import { Link } from 'react-router';
 import { ForPlanners } from '../../auth/Only';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
+import { amountsOf } from '../../orders/amounts';
 import type { Cells } from './cells';
 import type { Group } from './groups';
+import { OrderAmount } from './OrderAmount';
 import '../../ui/table.css';
 import './list.css';
 
@@ -24,12 +26,15 @@ export interface ShownGroup extends Omit<Group, 'lines'> {
 function NumberCell({ group, rows }: { group: ShownGroup; rows: number }): ReactNode {
   const t = useT();
   const format = useFormat();
-  const { number, purchaseId, totalFen, orders } = group;
+  const { number, purchaseId, totalFen, orders, lines } = group;
+  const hasExtras = lines.some(({ order }) => order && Number(amountsOf(order).partsFen) !== totalFen);
 
   return (
     <th scope="rowgroup" rowSpan={rows} className={MILLPOOL_ID.test(number) ? 'bought-number is-id' : 'bought-number'}>
       {purchaseId ? <Link to={`/purchases/${purchaseId}`}>{number}</Link> : <span>{number}</span>}
-      {orders > 1 && <div className="small-print figure">{`${t('Total', '合计')} ${format.money(totalFen)}`}</div>}
+      {(orders > 1 || hasExtras) && (
+        <div className="small-print figure">{`${t('Total', '合计')} ${format.money(totalFen)}`}</div>
+      )}
     </th>
   );
 }
@@ -37,7 +42,7 @@ function NumberCell({ group, rows }: { group: ShownGroup; rows: number }): React
 function LineCells({ cells }: { cells: Cells }): ReactNode {
   const t = useT();
   const format = useFormat();
-  const { path, part, material, quantity, piecesGood, unitFen, amountFen, freightFen, dateS, againPath } = cells;
+  const { path, part, material, quantity, piecesGood, unitFen, amountFen, order, dateS, againPath } = cells;
   const name = part || material || t('Unnamed part', '未命名零件');
 
   return (
@@ -55,12 +60,7 @@ function LineCells({ cells }: { cells: Cells }): ReactNode {
       </td>
       <td className="bought-unit number">{unitFen !== undefined && format.money(unitFen)}</td>
       <td className="bought-amount number">
-        {!!amountFen && format.money(amountFen)}
-        {!!freightFen && (
-          <div className="small-print">
-            {t(`with ${format.money(freightFen)} freight`, `含运费 ${format.money(freightFen)}`)}
-          </div>
-        )}
+        {order ? <OrderAmount booking={order} /> : !!amountFen && format.money(amountFen)}
       </td>
       <td className="bought-date">
         {!!dateS && cells.isWanted && <span className="small-print">{t('wanted ', '期望 ')}</span>}

@@ -10,9 +10,10 @@ import { hoursOf, slotText } from '../../hourly/words';
 import type { Translate } from '../../i18n';
 import type { Format } from '../../lib/format';
 import { amountOf } from '../../orders/amountColumn';
+import { piecesGoodOf } from '../../orders/amounts';
 import { lateText } from '../../orders/late';
-import { isClosing, isOpen, isShort, NO_RISK, OrderStatus } from '../../orders/status';
-import { priceParts, unitPriceFen } from '../../orders/unitPrice';
+import { isClosing, isOpen, isShort, NO_RISK, OrderStatus, promisedDateOf } from '../../orders/status';
+import { unitPriceFen } from '../../orders/unitPrice';
 import { partName } from '../../parts/name';
 import { buyAgainPath } from '../../purchase/paths';
 import { Pill, type Tone } from '../../ui/Pill';
@@ -33,10 +34,11 @@ export interface Cells {
   /** The good pieces of a short delivery. */
   piecesGood?: number;
   unitFen?: bigint;
+  /** With freight and credits. */
   amountFen?: number;
-  /** The part of the amount that is freight. */
-  freightFen?: bigint;
-  /** When it was completed, is promised, or else is wanted. */
+  /** An order of parts, whose amount is shown by kind. */
+  order?: Booking;
+  /** When it is promised, or else is wanted. */
   dateS?: bigint;
   isWanted?: boolean;
   state: ReactNode;
@@ -69,19 +71,17 @@ function orderState(booking: Booking, risk: Booking | undefined, t: Translate): 
 }
 
 function orderCells(booking: Booking, { t, format, materialName, risks }: Context): Cells {
-  const { id, assignments, promise, delivery, completesAtS } = booking;
+  const { id, assignments, promise } = booking;
   const { reference, details, options, material, quantity } = booking.order!;
   const price = promise?.price;
 
   const isAwaited = isOpen(booking) || booking.stage === OrderStage.IN_DELIVERY;
-  const isCompleted = booking.status === BookingStatus.COMPLETED;
   const risk = isAwaited ? risks.get(id) : undefined;
-  const amountFen = amountOf(booking);
   const common = {
     path: `/orders/${id}`,
     keywords: [id, reference, material],
-    amountFen,
-    dateS: isAwaited ? promise?.byS : isCompleted ? completesAtS : undefined,
+    amountFen: amountOf(booking),
+    dateS: promisedDateOf(booking),
     state: orderState(booking, risk, t),
     filters: orderFilters(booking, Boolean(risk)),
   };
@@ -92,9 +92,9 @@ function orderCells(booking: Booking, { t, format, materialName, risks }: Contex
     part: partName(details),
     material: materialName(material),
     quantity,
-    piecesGood: isCompleted && delivery && delivery.piecesGood < quantity ? delivery.piecesGood : undefined,
+    piecesGood: piecesGoodOf(booking),
     unitFen: price && unitPriceFen(price, quantity),
-    freightFen: price && amountFen === Number(price.totalFen) ? priceParts(price).freightFen : undefined,
+    order: booking,
     againPath: buyAgainPath(id),
   };
 }

@@ -1,10 +1,11 @@
 import { Alert, Checkbox, Form } from 'antd';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useEffect, useState } from 'react';
 import { useCatalogue } from '../../api/catalogue';
 import { Remedy } from '../../gen/millpool/v1/fulfilment_pb';
 import { useT } from '../../i18n';
 import { Store } from '../../lib/store';
 import { joined } from '../../lib/text';
+import { useUnsent } from '../../lib/unsent';
 import type { DraftDrawing } from '../../orders/form/draft';
 import { FormDialog } from '../../ui/FormDialog';
 import { notify } from '../../ui/Notice';
@@ -79,12 +80,40 @@ function initialValues(lines: Line[]): ReceiveValues {
   };
 }
 
+interface Typed {
+  values: ReceiveValues;
+  /** By line. */
+  photos: DraftDrawing[][];
+}
+
+/** A line that has been signed for since has other fields. */
+function storageKey(lines: Line[]): string {
+  return `receive.${lines.map(({ transfer }) => `${noteNumber(transfer)}:${transfer.receivedAtS}`).join()}`;
+}
+
 function ReceiveForm({ lines, onClose }: { lines: Line[]; onClose(): void }): ReactNode {
   const t = useT();
   const steps = useSteps();
   const [form] = Form.useForm<ReceiveValues>();
-  const [photos] = useState(() => lines.map(() => new Store({ drawings: [] as DraftDrawing[] })));
-  const typed = (Form.useWatch([], form) as ReceiveValues | undefined) ?? initialValues(lines);
+  const unsent = useUnsent<Typed>(storageKey(lines));
+  const initial = unsent.values?.values ?? initialValues(lines);
+  const [photos] = useState(() => lines.map((_, index) => new Store({ drawings: unsent.values?.photos[index] ?? [] })));
+  const typed = (Form.useWatch([], form) as ReceiveValues | undefined) ?? initial;
+
+  function keep(): void {
+    const values = form.getFieldsValue(true) as ReceiveValues;
+    unsent.keep({ values, photos: photos.map((store) => store.get().drawings) });
+  }
+
+  function close(): void {
+    unsent.drop();
+    onClose();
+  }
+
+  useEffect(() => {
+    const stops = photos.map((store) => store.subscribe(keep));
+    return () => stops.forEach((stop) => stop());
+  });
 
   const isReceived = lines.every(({ transfer }) => transfer.receivedAtS);
   const title = isReceived ? t('Accept parts', '验收') : t('Receive and accept', '签收并验收');
@@ -102,13 +131,14 @@ function ReceiveForm({ lines, onClose }: { lines: Line[]; onClose(): void }): Re
       action={typed.inspectsLater ? t('Received', '签收') : verdict}
       form={form}
       disabled={lines.length === 0}
-      initialValues={initialValues(lines)}
+      initialValues={initial}
+      onValuesChange={keep}
       send={send}
       onDone={() => {
         notify(t('Recorded', '已提交'));
-        onClose();
+        close();
       }}
-      onClose={onClose}
+      onClose={close}
     >
       <p>
         {lines.length === 0

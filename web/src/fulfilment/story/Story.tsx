@@ -21,6 +21,7 @@ import './story.css';
 
 /** The dialog that receives a delivery includes these. */
 const INSPECTION = [Action.ACCEPT_PARTS, Action.REJECT_PARTS];
+const BEGUN = [JobStage.RUNNING, JobStage.FINISHED];
 
 interface Props {
   subject: Subject;
@@ -120,10 +121,20 @@ function Step(props: Props): ReactNode {
   );
 }
 
+/** Before work begins on a plant's own material, there are no pieces to locate. */
+function hasPiecesIn({ order, jobs, transfers }: Fulfilment, lotId: string): boolean {
+  const isBegun = jobs.some(({ bookingId, stage }) => bookingId === lotId && BEGUN.includes(stage));
+  const hasMoved = transfers.some(({ bookingId, sentAtS }) => bookingId === lotId && sentAtS > 0n);
+
+  return !order?.supplies?.material || isBegun || hasMoved;
+}
+
 function Lot({ fulfilment, lotId, isOnly }: { fulfilment: Fulfilment; lotId: string; isOnly: boolean }): ReactNode {
   const [t, pathOf] = [useT(), useLotPath()];
   const subject = { bookingId: lotId, lot: fulfilment.lots.find(({ bookingId }) => bookingId === lotId) };
   const name = lotName(lotId, t);
+  const hasPieces = hasPiecesIn(fulfilment, lotId);
+  const located = subject.lot && !hasPieces ? { ...subject, lot: { ...subject.lot, piecesThere: 0 } } : subject;
   const waits = fulfilment.waits.filter(({ bookingId }) => bookingId === lotId);
 
   return (
@@ -132,7 +143,8 @@ function Lot({ fulfilment, lotId, isOnly }: { fulfilment: Fulfilment; lotId: str
         <Row subject={subject} fulfilment={fulfilment}>
           <div className="row">
             {!isOnly && <h3>{subject.lot ? name : <Link to={pathOf(lotId)}>{name}</Link>}</h3>}
-            <Summary subject={subject} />
+            {!hasPieces && t('No pieces yet', '尚无工件')}
+            <Summary subject={located} />
           </div>
           <Waits waits={waits} />
         </Row>

@@ -18,11 +18,13 @@ interface Props<V> {
   action: string;
   afterSend?: () => Promise<void>;
   onClose?: () => void;
+  /** Gets all values after each edit. */
+  onEdit?: (values: V) => void;
   children: ReactNode;
 }
 
 /** Previews a change of the plant's shifts or holidays, and makes it. */
-export function CalendarForm<V extends object>({ calendar, initial, change, ...rest }: Props<V>): ReactNode {
+export function CalendarForm<V extends object>({ calendar, initial, change, onEdit, ...rest }: Props<V>): ReactNode {
   const [t, plantId] = [useT(), usePlant().id];
   const [form] = Form.useForm<V>();
   const expectedRevision = calendar.revision;
@@ -42,6 +44,7 @@ export function CalendarForm<V extends object>({ calendar, initial, change, ...r
       form={form}
       initial={initial}
       preview={preview}
+      onChange={() => onEdit?.(form.getFieldsValue(true) as V)}
       done={t('Calendar saved', '日历已保存')}
       send={(values, requestId, acceptDisturbance) =>
         plantService.putCalendar({ calendar: changed(values), expectedRevision, requestId, acceptDisturbance })

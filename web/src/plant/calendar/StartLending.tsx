@@ -4,6 +4,7 @@ import { newRequestId } from '../../api/useWrite';
 import type { Machine, Offer } from '../../gen/millpool/v1/capacity_pb';
 import type { Calendar } from '../../gen/millpool/v1/plant_pb';
 import { useT } from '../../i18n';
+import { useUnsent } from '../../lib/unsent';
 import { CalendarForm } from './CalendarForm';
 import { lend } from './lend';
 import { DAY_SHIFT, shiftsOf, type ShiftValues, shiftValues, type WeeklyShift } from './shifts';
@@ -29,6 +30,7 @@ export default function StartLending({ machines, offers, calendar }: Props): Rea
   const t = useT();
   const navigate = useNavigate();
   const [requestId] = useState(newRequestId);
+  const unsent = useUnsent<{ shifts: ShiftValues[] }>(`shifts.${calendar.plantId}`);
 
   const standing = offers.filter((offer) => offer.standing && !offer.overtime);
   const marked = machines.filter(({ id }) => standing.some(({ machineId }) => machineId === id));
@@ -41,13 +43,15 @@ export default function StartLending({ machines, offers, calendar }: Props): Rea
   async function lendAndGoOn(): Promise<void> {
     const unmarkedIds = lent.filter((machine) => !marked.includes(machine)).map(({ id }) => id);
     await lend(unmarkedIds, { standing: true, noticeS: 0 }, requestId, () => undefined);
+    unsent.drop();
     await navigate('/work');
   }
 
   return (
     <CalendarForm
       calendar={calendar}
-      initial={{ shifts: calendar.shifts.length > 0 ? calendar.shifts.map(shiftValues) : [DAY_SHIFT] }}
+      initial={unsent.values ?? { shifts: calendar.shifts.length > 0 ? calendar.shifts.map(shiftValues) : [DAY_SHIFT] }}
+      onEdit={(values) => unsent.keep(values)}
       change={changeOf}
       action={t('Start lending', '开始共享')}
       afterSend={lendAndGoOn}

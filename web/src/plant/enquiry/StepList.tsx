@@ -1,15 +1,13 @@
 /** An answer's route as a row of buttons, each with a menu. */
 
-import { PlusOutlined } from '@ant-design/icons';
-import { Button, Dropdown, type MenuProps } from 'antd';
+import { Dropdown, type MenuProps } from 'antd';
 import type { ReactNode } from 'react';
-import { entryName, type Names, useCatalogue } from '../../api/catalogue';
+import { type Names, useCatalogue } from '../../api/catalogue';
 import { type Translate, useT } from '../../i18n';
-import { machineStep } from '../../orders/form/draft';
+import { AddStep } from './AddStep';
 import type { AnswerStep } from './steps';
 
 const OPERATIONS_MAX = 16;
-const OUTSIDE_HOURS = '48';
 
 type Items = NonNullable<MenuProps['items']>;
 
@@ -73,43 +71,6 @@ function StepButton({ index, ...props }: Props & { index: number }): ReactNode {
       <button type="button" className={className} aria-haspopup="menu">
         {name}
       </button>
-    </Menu>
-  );
-}
-
-function AddStep({ steps, classIds, onChange }: Props): ReactNode {
-  const t = useT();
-  const names = useCatalogue();
-
-  function group(label: string, added: [name: string, step: AnswerStep][]): Items[number] {
-    const children = added.map(([name, step]) => ({
-      key: `${label} ${name}`,
-      label: name,
-      onClick: () => onChange([...steps, step]),
-    }));
-    return { type: 'group', key: label, label, children };
-  }
-
-  function operations(ids: string[], isOpen: boolean): [string, AnswerStep][] {
-    return ids.map((className) => [names.className(className), { ...machineStep({ className }), isOpen }]);
-  }
-
-  const lacking = names.classes.map(({ id }) => id).filter((id) => !classIds.includes(id));
-  const outside = names.outsideSteps.map((entry) => entryName(entry, t));
-  const items = [
-    group(t('We do it', '本厂加工'), operations(classIds, false)),
-    group(t('Another plant does it', '交给他厂'), operations(lacking, true)),
-    group(
-      t('Outside step', '外协工序'),
-      outside.map((name) => [name, { kind: 'outside', name, waitHours: OUTSIDE_HOURS }]),
-    ),
-  ];
-
-  return (
-    <Menu items={items}>
-      <Button type="link" size="small" icon={<PlusOutlined aria-hidden />} aria-haspopup="menu">
-        {t('Add a step', '添加工序')}
-      </Button>
     </Menu>
   );
 }

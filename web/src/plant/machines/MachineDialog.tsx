@@ -4,6 +4,7 @@ import { useCatalogue } from '../../api/catalogue';
 import { problemOf } from '../../api/problem';
 import type { Machine } from '../../gen/millpool/v1/capacity_pb';
 import { useT } from '../../i18n';
+import { useUnsent } from '../../lib/unsent';
 import { suggestId } from '../../operator/people/ids';
 import { capacityService, hasOnlyAName, listMachines, useMachines } from '../common/data';
 import { type Attempt, useConfirmation } from '../../ui/useConfirmation';
@@ -104,6 +105,12 @@ export function MachineDialog({ machine, onClose }: { machine?: Machine; onClose
   const takenIds = useMachines().data?.map(({ id }) => id) ?? [];
   const className = Form.useWatch('className', form);
   const isDescribed = machine && !hasOnlyAName(machine);
+  const unsent = useUnsent<MachineValues>(`machine.${plant.id}.${machine?.id ?? ''}.${machine?.revision ?? ''}`);
+
+  function close(): void {
+    unsent.drop();
+    onClose();
+  }
 
   async function send(values: MachineValues, requestId: string): Promise<void> {
     const next = machineOf(values, plant.id, machine);
@@ -118,8 +125,10 @@ export function MachineDialog({ machine, onClose }: { machine?: Machine; onClose
 
   function suggest(changed: Partial<MachineValues>): void {
     if (changed.className && !isDescribed) form.setFieldValue('axes', AXES[changed.className] ?? '3');
-    if (changed.name !== undefined && !machine && !form.isFieldTouched('id'))
+    if (changed.name !== undefined && !machine && !form.isFieldTouched('id') && !unsent.values?.id)
       form.setFields([{ name: 'id', value: suggestId(changed.name, takenIds), touched: false, errors: [] }]);
+
+    unsent.keep(form.getFieldsValue(true) as MachineValues);
   }
 
   const setupRate = Form.useWatch('setupRate', form);
@@ -127,21 +136,22 @@ export function MachineDialog({ machine, onClose }: { machine?: Machine; onClose
     <Dialog
       title={machine ? t('Edit machine', '编辑设备') : t('Add a machine', '添加设备')}
       width={640}
-      onClose={onClose}
+      onClose={close}
     >
       <WriteForm
         form={form}
         initial={
-          isDescribed
+          unsent.values ??
+          (isDescribed
             ? valuesOf(machine)
-            : { ...NEW_MACHINE, id: machine?.id ?? '', name: machine?.name ?? '', lend: !machine }
+            : { ...NEW_MACHINE, id: machine?.id ?? '', name: machine?.name ?? '', lend: !machine })
         }
         fields={MACHINE_FIELDS}
         action={t('Save', '保存')}
         done={t('Machine saved', '设备已保存')}
         send={send}
         onChange={suggest}
-        onClose={onClose}
+        onClose={close}
       >
         <div className="plant-fields">
           <NameField label={t('Machine name', '设备名称')} />

@@ -77,7 +77,10 @@ export default function Answers({ row, enquiries, line, answers }: Props): React
 
   function tile(response: Response): ReactNode {
     const { plantId, whole } = response.plant;
-    const tier = answers.find((answer) => answer.rowId === row.id && answer.plantId === plantId)?.price;
+    const alone = answers.find((answer) => answer.rowId === row.id && answer.plantId === plantId)?.price;
+    // The chosen answer has its line's date, which allows for the purchase's other parts.
+    const lineByS = line && plantId === chosenId ? chosenOf(line).promisedByS : 0n;
+    const tier = alone && lineByS > 0n ? { ...alone, promisedByS: lineByS } : alone;
 
     return (
       <Tile

@@ -3,15 +3,17 @@
 import type { MouseEvent, ReactNode } from 'react';
 import { Link } from 'react-router';
 import { awaitsReply, hasLastWord, isBookable, jointName, responsesFor, responsesIn } from '../../enquiries/answers';
+import { hasUnshared } from '../../enquiries/unshared';
 import { useAnswerWords } from '../../enquiries/words';
-import { OrderStage, type Price } from '../../gen/millpool/v1/booking_pb';
+import type { Price } from '../../gen/millpool/v1/booking_pb';
 import { EnquiryStage } from '../../gen/millpool/v1/parts_pb';
 import { type PurchaseRow, RowStage } from '../../gen/millpool/v1/purchase_pb';
 import type { PricedLine } from '../../gen/millpool/v1/quotation_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
+import { amountsOf, piecesGoodOf } from '../../orders/amounts';
 import { usePlants } from '../../orders/api';
-import { isOpen, OrderStatus } from '../../orders/status';
+import { OrderStatus, promisedDateOf } from '../../orders/status';
 import { priceParts, unitPriceFen } from '../../orders/unitPrice';
 import { chosenOf } from '../../quotations/api';
 import { Pill } from '../../ui/Pill';
@@ -62,20 +64,21 @@ function Cell({ column, children }: { column: Column; children: ReactNode }): Re
 
 interface Figures {
   quantity: number;
+  /** The good pieces of a short delivery. */
+  piecesGood?: number;
   plants: string;
   price?: Price;
-  /** The amount of a booking that has no price. */
-  totalFen?: bigint;
+  amountFen?: bigint;
   byS?: bigint;
 }
 
-function FigureCells({ quantity, plants, price, totalFen, byS }: Figures): ReactNode {
+function FigureCells({ quantity, piecesGood, plants, price, amountFen, byS }: Figures): ReactNode {
   const format = useFormat();
-  const amountFen = price ? priceParts(price).partsFen : totalFen;
+  const good = piecesGood === undefined ? '' : `${format.number(piecesGood)} / `;
 
   return (
     <>
-      <Cell column="quantity">{format.number(quantity)}</Cell>
+      <Cell column="quantity">{good + format.number(quantity)}</Cell>
       <Cell column="plants">{plants}</Cell>
       <Cell column="unit">{price && format.money(unitPriceFen(price, quantity))}</Cell>
       <Cell column="amount">{amountFen !== undefined && format.money(amountFen)}</Cell>
@@ -89,15 +92,16 @@ function BookedCells({ stored, booked }: { stored: PurchaseRow; booked: Booked }
   const { plantName } = usePlants();
   const { booking, price, totalFen } = booked;
   const plantIds = new Set(booking?.assignments.map(({ plantId }) => plantId));
-  const isAwaited = booking && (isOpen(booking) || booking.stage === OrderStage.IN_DELIVERY);
 
   return (
     <>
       <FigureCells
-        {...{ price, totalFen }}
+        price={price}
+        amountFen={booking ? amountsOf(booking).partsFen : totalFen}
+        piecesGood={booking && piecesGoodOf(booking)}
         quantity={(booking?.order ?? stored.booking!).quantity}
         plants={jointName([...plantIds].map(plantName))}
-        byS={isAwaited ? booking.promise?.byS : undefined}
+        byS={booking && promisedDateOf(booking)}
       />
       <Cell column="state">
         {booking ? <OrderStatus booking={booking} /> : <Pill tone="good">{t('Booked', '已下单')}</Pill>}
@@ -149,11 +153,13 @@ function OpenCells({ stored, line }: OpenProps): ReactNode {
         quantity={(chosen ?? order).quantity}
         plants={chosen?.price ? jointName(chosen.plants.map(({ name }) => name)) : asked.join(t(', ', '、'))}
         price={chosen?.price}
+        amountFen={chosen?.price && priceParts(chosen.price).partsFen}
         byS={chosen?.promisedByS}
       />
       <Cell column="state">
         <OpenState stored={stored} line={line} />
         {hasReply && <Pill tone="warning">{t('Reply', '有回复')}</Pill>}
+        {responsesIn(stored.enquiries).some(hasUnshared) && <Pill tone="warning">{t('To pass on', '留言待转告')}</Pill>}
       </Cell>
     </>
   );
