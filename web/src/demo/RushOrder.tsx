@@ -68,8 +68,8 @@ function Rates({ cheapest }: { cheapest: Option }): ReactNode {
   return (
     <div className="small-print">
       {t(
-        `Each machine has its own hourly rate, so a split can cost less than the fastest machine. The cheapest single machine asks ${price}, by ${date}.`,
-        `各台设备的机时单价不同，所以拆单可能比最快的单台设备便宜。最便宜的单台设备报价 ${price}，交期 ${date}。`,
+        `Machines differ in rate and speed, so a split can cost more or less. The cheapest single machine asks ${price}, by ${date}.`,
+        `各台设备的单价和速度不同，拆单可能更贵，也可能更便宜。最便宜的单台设备报价 ${price}，交期 ${date}。`,
       )}
     </div>
   );
