@@ -12,6 +12,7 @@ use crate::parse::{self, When, flag};
 use crate::{display, route};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{self, AnswerEnquiryRequest, AskedPlant, Enquiry, EnquiryStage, Order, PauseRule};
+use std::collections::BTreeSet;
 
 #[derive(Subcommand, Debug)]
 #[command(after_help = "\
@@ -392,7 +393,14 @@ async fn book(args: &BookAnswerArgs, client: &Client, context: &mut Context<'_>)
 
 async fn show(id: &str, client: &Client, context: &mut Context<'_>) -> Result<(), Failure> {
     let (found, output) = (get(id, client).await?, &mut context.output);
-    output.answer("GetEnquiryResponse", &found, |output| print(found.enquiry.as_ref(), output))?;
+    output.answer("GetEnquiryResponse", &found, |output| {
+        print(found.enquiry.as_ref(), output)?;
+        found
+            .enquiry
+            .iter()
+            .flat_map(|enquiry| &enquiry.plants)
+            .try_for_each(|plant| print_draft(plant, output))
+    })?;
     let Some(enquiry) = found.enquiry.filter(|enquiry| enquiry.is_your_turn && !output.json) else {
         return Ok(());
     };
@@ -400,13 +408,11 @@ async fn show(id: &str, client: &Client, context: &mut Context<'_>) -> Result<()
     for plant in enquiry.plants.into_iter().filter(|plant| plant.order.is_some()) {
         match client.quote(v1::QuoteRequest { order: plant.order, consistency: None }).await {
             Ok(quoted) => {
-                for option in quoted.options {
-                    let total_fen = option.price.map_or(0, |price| price.total_fen - price.one_off_fen)
-                        + plant.one_off_fen;
+                for (total_fen, promised_by_s) in distinct_quotes(&quoted.options, plant.one_off_fen) {
                     sheet.row([
                         plant.plant_id.clone(),
                         display::money(total_fen),
-                        display::time(option.promised_by_s, &output.clock),
+                        display::time(promised_by_s, &output.clock),
                     ]);
                 }
             }
@@ -426,6 +432,44 @@ async fn show(id: &str, client: &Client, context: &mut Context<'_>) -> Result<()
         ))?;
     }
     Ok(())
+}
+
+/// The totals and promises of some options, cheapest first. Several machines can give the same.
+fn distinct_quotes(options: &[v1::Option], one_off_fen: i64) -> BTreeSet<(i64, i64)> {
+    let total_fen = |option: &v1::Option| {
+        option.price.map_or(0, |price| price.total_fen - price.one_off_fen) + one_off_fen
+    };
+    options.iter().map(|option| (total_fen(option), option.promised_by_s)).collect()
+}
+
+/// Prints the route that a plant's answer starts from. Only that plant gets it.
+fn print_draft(plant: &AskedPlant, output: &mut Output) -> Result<(), Failure> {
+    let draft = plant.draft.as_ref().and_then(|draft| draft.answer.as_ref());
+    let Some(answer) = draft.filter(|answer| !answer.route.is_empty()) else { return Ok(()) };
+
+    let mut sheet = Sheet::new(&["STEP", "PRICED BY"]);
+    for row in draft_rows(answer) {
+        sheet.row(row);
+    }
+
+    output.line(format!("\nRoute for the answer of {}", plant.plant_id))?;
+    Ok(output.sheet(&sheet)?)
+}
+
+/// Each operation with its outside steps, and who is to price it.
+fn draft_rows(answer: &AnswerEnquiryRequest) -> Vec<[String; 2]> {
+    let mut rows = Vec::new();
+    for (k, step) in (0..).zip(&answer.route) {
+        let mut work = Order { route: vec![step.clone()], ..Default::default() };
+        if k == 0 {
+            work.wait_before_s = answer.wait_before_s;
+            work.outside_step_before.clone_from(&answer.outside_step_before);
+        }
+
+        let maker = if answer.open_steps.contains(&k) { "another plant" } else { "you" };
+        rows.push([route::in_words(&work), maker.to_owned()]);
+    }
+    rows
 }
 
 async fn list(limit: LimitArgs, client: &Client, context: &mut Context<'_>) -> Result<(), Failure> {
@@ -605,4 +649,29 @@ pub(super) fn print_todos(todos: &[v1::EnquiryTodo], output: &mut Output) -> Res
         output.sheet(&sheet)?;
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn options_with_one_price_and_promise_are_one_quote() {
+        let option = |total_fen, promised_by_s| v1::Option {
+            price: Some(v1::Price { total_fen, one_off_fen: 900, ..Default::default() }),
+            promised_by_s,
+            ..Default::default()
+        };
+        let options = [option(15_000, 100), option(14_100, 200), option(14_100, 200)];
+
+        assert_eq!(Vec::from_iter(distinct_quotes(&options, 900)), [(14_100, 200), (15_000, 100)]);
+    }
+
+    #[test]
+    fn a_draft_says_which_steps_the_plant_is_asked_for() {
+        let route = untimed_route(&["lathe".to_owned(), "mill".to_owned()]);
+        let answer = AnswerEnquiryRequest { route, open_steps: vec![0], ..Default::default() };
+
+        assert_eq!(draft_rows(&answer), [["lathe", "another plant"], ["mill", "you"]]);
+    }
 }

@@ -29,6 +29,7 @@ plan-plant-offline = { $plant } is offline and keeps working from its last dispa
 refusal-after-hold = { $refusal }; it would begin after a hold of { DURATION($hold_s) } and the plants’ notice
 note-flexible-promise = It is planned to complete { DURATION($early) } before its due date, and promised for the due date so that the pool can move it. For the earlier promise that a quote shows, book the fastest option or the quoted option itself.
 note-promise-reserve = It is planned on time, but promised { DURATION($late) } later than its due date, because a promise includes a reserve. Set a latest acceptable date to be promised the date itself.
+note-lead-time = With the plant’s lead time, the earliest promise is { DURATION($late) } after the due date.
 note-late = It is late: it completes { DURATION($late) } after its due date.
 note-split = It is split into { COUNT($count) } sub-lots of { $sizes } pieces. The price includes the setups of each.
 note-pauses = Operation { STEP($operation) } fits no open window in one go, so it pauses between pieces at breaks.

@@ -29,6 +29,7 @@ plan-plant-offline = 工厂 { $plant } 已离线，仍按最后收到的派工�
 refusal-after-hold = { $refusal }；预留 { DURATION($hold_s) }后，还需经过工厂的提前通知时间才能开工
 note-flexible-promise = 计划比期望交期提前 { DURATION($early) }完工；为便于联盟调整排产，承诺交期仍为期望交期。如需报价中更早的承诺交期，请选择最快方案或直接按报价方案下单。
 note-promise-reserve = 计划可按期完工，但承诺交期含有余量，比期望交期晚 { DURATION($late) }。如需按期望交期承诺，请设置最迟交期。
+note-lead-time = 按工厂报出的工期，最早的承诺交期比期望交期晚 { DURATION($late) }。
 note-late = 无法按期完工：将比期望交期晚 { DURATION($late) }。
 note-split = 订单拆分为 { COUNT($count) } 个子批次，数量分别为 { $sizes } 件。价格已包含各子批次的调机费。
 note-pauses = 工序 { STEP($operation) } 无法在一个共享时段内完成，休息时间将在两件之间暂停。

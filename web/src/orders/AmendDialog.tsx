@@ -100,7 +100,10 @@ export default function AmendDialog({ booking, onClose }: { booking: Booking; on
   const [store] = useState(() => new Store(draftOf(baseOrder)));
   const [draft, uploads] = [useStore(store), useUploads(store)];
   const [preview, setPreview] = useState<AmendBookingResponse>();
-  const { order, missing, errors } = readDraft(draft, materials, t);
+  const { asTyped, missing, errors } = readDraft(draft, materials, t);
+  // The server fills in the minutes that stay with the plant.
+  const isComplete = missing.every((field) => hidesTimes && field.endsWith('.runMin'));
+  const order = isComplete && Object.keys(errors).length === 0 ? asTyped : undefined;
   // Absent supplies would keep the booked ones.
   if (order) order.supplies ??= create(SuppliesSchema);
   const bookingId = booking.id;

@@ -69,6 +69,13 @@ pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explan
         }
     }
 
+    if explanation.reasons.is_empty()
+        && let Some(note) = lead_time(state, pool, question, &lots)
+    {
+        explanation.reasons.push(note.text);
+        return Ok(explanation);
+    }
+
     let (order, booking) =
         match question {
             Question::Booking(booking) => {
@@ -116,6 +123,30 @@ pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explan
     let baseline: Vec<_> = options.iter().flatten().map(measures).chain(status).collect();
     relax(state, pool, order, &baseline, &mut explanation.relaxations);
     Ok(explanation)
+}
+
+/// The note on a plant's lead time, if that decides the date. Nothing else would then help.
+fn lead_time(
+    state: View<'_>,
+    pool: &Pool,
+    question: &Question,
+    lots: &[Arc<Booking>],
+) -> Option<notes::Note> {
+    let order = match question {
+        Question::Booking(booking) => &booking.order,
+        Question::Order(order) => order,
+    };
+    let earliest = state.earliest_promise(order)?;
+
+    let completes_at = match question {
+        Question::Booking(_) => Whole::of(lots)?.completes_at()?,
+        Question::Order(_) => {
+            state.check_order(order).ok()?;
+            let options = search::all_options(state, pool, order, &terms()).ok()?;
+            options.iter().map(|option| option.completes_at).min()?
+        }
+    };
+    notes::lead_time(order, completes_at, Some(earliest))
 }
 
 /// Whether every open step has a place on a machine that is up.

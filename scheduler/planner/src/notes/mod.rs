@@ -6,8 +6,9 @@ pub(crate) mod wording;
 #[doc(hidden)]
 pub use learned::{learned_notes, of_review, with_learned_note};
 
+use crate::view::View;
 use millpool_alliance::lots::Whole;
-use millpool_alliance::{Objective, Order, Refusal, Terms};
+use millpool_alliance::{Objective, Order, Refusal, State, Terms};
 use millpool_messages::{List, Message, msg};
 use wording::duration;
 
@@ -28,9 +29,23 @@ impl Note {
 
 /// For a booking that was just made or amended within `terms`.
 pub fn of_booking(whole: Whole<'_>, terms: &Terms) -> Vec<Note> {
+    of_promise(whole, terms, None)
+}
+
+/// [`of_booking`] with the lead time that a plant has stated for it.
+#[doc(hidden)]
+pub fn of_booking_in(state: &State, whole: Whole<'_>, terms: &Terms) -> Vec<Note> {
+    of_promise(whole, terms, View::of(state).earliest_promise(&whole.first.order))
+}
+
+fn of_promise(whole: Whole<'_>, terms: &Terms, earliest: Option<i64>) -> Vec<Note> {
     let (order, by) = (&whole.first.order, whole.promise().by);
     let Some(completes_at) = whole.completes_at() else { return Vec::new() };
     let sizes: Vec<i64> = whole.lots.iter().map(|lot| lot.order.quantity).collect();
+    if let Some(note) = lead_time(order, completes_at, earliest) {
+        return [split(&sizes), Some(note)].into_iter().flatten().collect();
+    }
+
     let is_flexible = by == order.due && terms.objective != Objective::Fastest && terms.promised_by.is_none();
     let promise = if is_flexible {
         Some(msg!(
@@ -47,6 +62,23 @@ pub fn of_booking(whole: Whole<'_>, terms: &Terms) -> Vec<Note> {
     };
     let promise = promise.map(|text| Note::new("PROMISE", text));
     [late(order, completes_at), split(&sizes), promise].into_iter().flatten().collect()
+}
+
+/// For an order whose `earliest` promise, and not its plan, misses the due date.
+pub(crate) fn lead_time(order: &Order, completes_at: i64, earliest: Option<i64>) -> Option<Note> {
+    let earliest = earliest.filter(|at| *at > order.due && *at >= completes_at)?;
+    let text = msg!(
+        "note-lead-time",
+        "With the plant's lead time, the earliest promise is {late} after the due date.",
+        late = duration(earliest - order.due)
+    );
+    Some(Note::new("PROMISE", text))
+}
+
+/// Why an order misses its due date: a plant's lead time, or else its plan.
+#[doc(hidden)]
+pub fn of_date(order: &Order, completes_at: i64, earliest: Option<i64>) -> Option<Note> {
+    lead_time(order, completes_at, earliest).or_else(|| late(order, completes_at))
 }
 
 /// For an order that completes at `completes_at` at the earliest; None if that is on time.

@@ -111,10 +111,12 @@ impl Planned {
     pub(crate) fn with_advice(self, state: View<'_>, pool: &Pool, request: &PlacementRequest<'_>) -> Planned {
         let free = Order { machines_max: LOTS_MAX, ..request.order.clone() };
         let best = self.options.as_ref().ok().map(|options| &options[0]);
+        // No split shortens a plant's lead time.
+        let wanted_by = state.earliest_promise(request.order).map_or(free.due, |at| at.max(free.due));
         let may_help = self
             .options
             .as_ref()
-            .map_or_else(search::may_overcome, |options| options[0].promised_by > free.due);
+            .map_or_else(search::may_overcome, |options| options[0].promised_by > wanted_by);
         if !may_help || free.lots_max() == request.order.lots_max() || !state.has(Feature::SubLots) {
             return self;
         }

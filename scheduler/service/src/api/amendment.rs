@@ -3,11 +3,11 @@
 //! A handler reads its request, and gives the planner a function that proposes the change. The
 //! planner may call that function more than once, each time on a newer state.
 
-use super::booking::{read_id, read_terms, shown_lots, visible};
+use super::booking::{self, read_id, read_terms, shown_lots, visible};
 use super::order::{self, Automatic};
 use super::path;
 use super::status::{self, refused};
-use super::{Core, key};
+use super::{Core, booked_times, key};
 use crate::planner::notes;
 use crate::planner::proposal::{self, Proposal};
 use crate::wire::{booking as wire, unknown_enum};
@@ -39,12 +39,13 @@ pub(super) async fn amend(
     let proposed = amendment.clone();
     let changed = change(&core, caller, mode, move |state, caller| proposed.propose(state, caller)).await?;
 
-    let terms = amendment.terms_in(&core.applied());
+    let state = core.applied();
+    let terms = amendment.terms_in(&state);
     Ok(v1::AmendBookingResponse {
         header: Some(core.header(changed.revision)),
         booking: Some(changed.booking),
         fee_fen: changed.fee_fen,
-        notes: shown_notes(&changed.lots, &terms, &automatic),
+        notes: shown_notes(&state, &changed.lots, &terms, &automatic),
     })
 }
 
@@ -103,9 +104,15 @@ impl Omitted {
 
 impl Amendment {
     /// Reads a request, and hands the new order's drawings over to the booking's buyer.
-    async fn read(core: &Core, caller: &Caller, request: v1::AmendBookingRequest) -> Result<Self, Status> {
+    async fn read(
+        core: &Core,
+        caller: &Caller,
+        mut request: v1::AmendBookingRequest,
+    ) -> Result<Self, Status> {
         let omitted = Omitted::of(&request);
         let id = read_id(&request.booking_id)?;
+        restore_times(core, caller, id, &mut request);
+
         let terms = read_terms(request.terms).map_err(|refusal| refused(&refusal))?;
         let base =
             request.base_order.map(wire::read_order).transpose().map_err(|refusal| refused(&refusal))?;
@@ -231,6 +238,18 @@ impl Amendment {
     }
 }
 
+/// Gives the new order and its base the minutes that stay with a plant.
+fn restore_times(core: &Core, caller: &Caller, id: BookingId, request: &mut v1::AmendBookingRequest) {
+    core.consensus.with_view(|view| {
+        let state = &view.state.0;
+        let Ok(lot) = visible(state, caller, &id.whole()) else { return };
+
+        for order in request.order.iter_mut().chain(&mut request.base_order) {
+            booked_times::restore(state, lot, order);
+        }
+    });
+}
+
 /// The buyer of a booking, if the caller may see it.
 fn buyer_of(core: &Core, caller: &Caller, id: BookingId) -> Option<PrincipalId> {
     core.consensus.with_view(|view| {
@@ -335,10 +354,10 @@ fn with_one_offs(refusal: Refusal, limit_fen: Option<i64>, one_off_fen: i64) -> 
 }
 
 /// The notes on an amended booking, and then those on its automatic pause rules.
-fn shown_notes(lots: &[Arc<Booking>], terms: &Terms, automatic: &Automatic) -> Vec<v1::Note> {
+fn shown_notes(state: &State, lots: &[Arc<Booking>], terms: &Terms, automatic: &Automatic) -> Vec<v1::Note> {
     let Some(whole) = Whole::of(lots) else { return Vec::new() };
 
-    let mut notes = notes::of_booking(whole, terms);
+    let mut notes = notes::of_booking_in(state, whole, terms);
     notes.extend(automatic.notes(&whole.first.order));
     order::shown(notes)
 }
@@ -404,16 +423,17 @@ async fn change(
 
     match mode {
         Mode::Preview => {
-            let previewed = core.planner.preview_with_state(caller, propose).await;
+            let previewed = core.planner.preview_with_state(caller.clone(), propose).await;
             let (Proposal { lots, fee_fen, .. }, after) = previewed.map_err(status::failure)?;
-            let booking = Whole::of(&lots).map(|whole| wire::whole(&after, whole)).unwrap_or_default();
+            let booking =
+                Whole::of(&lots).map(|whole| booking::shown(&after, &caller, whole)).unwrap_or_default();
 
             Ok(Changed { revision: core.consensus.revision(), lots, booking, fee_fen })
         }
         Mode::Commit(key) => {
-            let outcome = core.planner.commit(caller, key, propose).await.map_err(status::failure)?;
+            let outcome = core.planner.commit(caller.clone(), key, propose).await.map_err(status::failure)?;
             let lots = outcome.result.as_ref().map(|reply| reply.lots().to_vec()).unwrap_or_default();
-            let booking = shown_lots(core, &lots)?;
+            let booking = shown_lots(core, &caller, &lots)?;
 
             Ok(Changed { revision: outcome.revision, lots, booking, fee_fen: 0 })
         }

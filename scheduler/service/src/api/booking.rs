@@ -3,7 +3,7 @@
 use super::order::{self, Automatic};
 use super::path;
 use super::status::{self, refused};
-use super::{Core, key, page_of};
+use super::{Core, arrivals, booked_times, key, page_of};
 use crate::planner::BookingRequest;
 use crate::planner::notes;
 use crate::wire::{Mapped as _, booking as wire};
@@ -62,16 +62,19 @@ pub(super) async fn book_under(
         Ok((wish, lots, claims)) => {
             let (buyer, order) = (caller.id.clone(), wish.order.clone());
             let planner = core.planner.booking_once(unique).balancing(is_balanced);
-            let booked = planner.book_option(caller, Some(key), wish, lots, claims).await;
+            let booked = planner.book_option(caller.clone(), Some(key), wish, lots, claims).await;
             booked
                 .inspect_err(|failure| core.insights.count(&buyer, &order, failure))
                 .map_err(status::failure)?
         }
-        Err(refusal) => core.refuse(caller, key, refusal).await?,
+        Err(refusal) => core.refuse(caller.clone(), key, refusal).await?,
     };
-    let (header, booking) = booked(&core, &outcome)?;
+    let (header, booking) = booked(&core, &caller, &outcome)?;
     let whole = outcome.result.as_ref().ok().and_then(|reply| Whole::of(reply.lots()));
-    let notes = whole.map(|whole| [notes::of_booking(whole, &terms), automatic.notes(&whole.first.order)]);
+    let notes = whole.map(|whole| {
+        let of_dates = core.consensus.with_view(|view| notes::of_booking_in(&view.state.0, whole, &terms));
+        [of_dates, automatic.notes(&whole.first.order)]
+    });
     let learned = whole.map(|Whole { first, .. }| {
         core.consensus
             .with_view(|view| crate::planner::learned_notes(&view.state.0, &first.buyer, &first.order))
@@ -179,15 +182,32 @@ fn read_assignments(
 }
 
 /// The booking in an outcome, as it was when it was done.
-pub(super) fn booked(core: &Core, outcome: &Outcome) -> Result<(v1::Header, v1::Booking), Status> {
+pub(super) fn booked(
+    core: &Core,
+    caller: &Caller,
+    outcome: &Outcome,
+) -> Result<(v1::Header, v1::Booking), Status> {
     let lots = outcome.result.as_ref().map_or(&[][..], |reply| reply.lots());
-    Ok((core.header(outcome.revision), shown_lots(core, lots)?))
+    Ok((core.header(outcome.revision), shown_lots(core, caller, lots)?))
 }
 
-/// The booking that these are the lots of.
-pub(super) fn shown_lots(core: &Core, lots: &[Arc<Booking>]) -> Result<v1::Booking, Status> {
+/// The booking that these are the lots of, as the caller may see it.
+pub(super) fn shown_lots(core: &Core, caller: &Caller, lots: &[Arc<Booking>]) -> Result<v1::Booking, Status> {
     let whole = Whole::of(lots).ok_or_else(|| Status::internal("unexpected reply to a booking command"))?;
-    Ok(core.consensus.with_view(|view| wire::whole(&view.state.0, whole)))
+    Ok(core.consensus.with_view(|view| shown(&view.state.0, caller, whole)))
+}
+
+/// A booking as a change has left it.
+pub(super) fn shown(state: &State, caller: &Caller, whole: Whole<'_>) -> v1::Booking {
+    booked_times::shown(state, caller, whole.first, wire::whole(state, whole))
+}
+
+/// A booking for a caller who asks `now`.
+fn shown_at(state: &State, caller: &Caller, whole: Whole<'_>, now: i64) -> v1::Booking {
+    let mut booking = wire::whole_by(state, whole, now);
+    arrivals::add_lateness(state, whole.lots, &mut booking);
+
+    booked_times::shown(state, caller, whole.first, booking)
 }
 
 pub(super) async fn confirm(
@@ -198,7 +218,7 @@ pub(super) async fn confirm(
     let body = v1::ConfirmBookingRequest { request_id: String::new(), ..request.clone() };
     let key = key(path::ConfirmBooking, &request.request_id, &body)?;
     let command = Command::Confirm { booking: read_id(&request.booking_id)? };
-    let (header, booking) = booked(&core, &*core.execute(caller, key, command).await?)?;
+    let (header, booking) = booked(&core, &caller, &*core.execute(caller.clone(), key, command).await?)?;
     Ok(v1::ConfirmBookingResponse { header: Some(header), booking: Some(booking) })
 }
 
@@ -210,7 +230,7 @@ pub(super) async fn cancel(
     let body = v1::CancelBookingRequest { request_id: String::new(), ..request.clone() };
     let key = key(path::CancelBooking, &request.request_id, &body)?;
     let command = Command::Cancel { booking: read_id(&request.booking_id)?, reason: request.reason };
-    let (header, booking) = booked(&core, &*core.execute(caller, key, command).await?)?;
+    let (header, booking) = booked(&core, &caller, &*core.execute(caller.clone(), key, command).await?)?;
     Ok(v1::CancelBookingResponse { header: Some(header), booking: Some(booking) })
 }
 
@@ -241,7 +261,7 @@ pub(super) async fn get(
     let lots = state.lots(&visible(state, &caller, &read_id(&request.booking_id)?)?.id);
     Ok(v1::GetBookingResponse {
         header: Some(core.header(view.revision)),
-        booking: Whole::of(&lots).map(|whole| wire::whole_by(state, whole, core.clock.now_s())),
+        booking: Whole::of(&lots).map(|whole| shown_at(state, &caller, whole, core.clock.now_s())),
     })
 }
 
@@ -260,9 +280,11 @@ pub(super) async fn list(
         "" => None,
         token => Some(BookingId::parse(token).map_err(|_| refused(&bad_token(token)))?),
     };
+    let is_at_risk =
+        |lot: &Arc<Booking>| state.is_in_doubt(lot, now) || arrivals::is_late_in_transit(state, lot);
     let matches = |lots: &[Arc<Booking>]| {
         status.is_none_or(|status| Whole::of(lots).is_some_and(|whole| whole.status() == status))
-            && (!request.at_risk_only || lots.iter().any(|lot| state.is_in_doubt(lot, now)))
+            && (!request.at_risk_only || lots.iter().any(is_at_risk))
     };
     let wanted = |b: &&Arc<Booking>| match b.is_split {
         true => b.id.lot() == 0 && matches(&state.lots(&b.id)),
@@ -270,7 +292,7 @@ pub(super) async fn list(
     };
     let whole = |b: &Arc<Booking>| {
         let charged_fen = request.with_charges.then(|| state.ledger().charged_fen(&b.id)).flatten();
-        Some(v1::Booking { charged_fen, ..wire::whole_by(state, Whole::of(&state.lots(&b.id))?, now) })
+        Some(v1::Booking { charged_fen, ..shown_at(state, &caller, Whole::of(&state.lots(&b.id))?, now) })
     };
     let id = |b: &&Arc<Booking>| b.id.to_string();
     let own_only = caller.role == Role::Buyer || request.own_only;

@@ -17,6 +17,7 @@ use tonic::Status;
 
 /// Whose bookings a watcher sees, which, and by what right.
 struct Scope {
+    caller: Caller,
     standing: Standing,
     buyer: Option<PrincipalId>,
     booking: Option<BookingId>,
@@ -39,7 +40,7 @@ pub(super) async fn watch(
         id => Some(read_id(id)?),
     };
     let buyer = (caller.role == Role::Buyer).then(|| caller.id.clone());
-    let scope = Scope { standing: core.standing(&caller), buyer, booking };
+    let scope = Scope { caller: caller.clone(), standing: core.standing(&caller), buyer, booking };
     core.linearize().await?;
     if let Some(id) = &scope.booking {
         visible(&core.applied(), &caller, id)?;
@@ -90,13 +91,14 @@ async fn present(
         let header = Some(core.header(view.revision));
         writer.send(v1::WatchBookingsResponse { header, ..Default::default() }, 0).await?;
     }
-    tell(core, writer, view.revision, &shown, 0).await?;
+    tell(core, scope, writer, view.revision, &shown, 0).await?;
     Ok(view.revision)
 }
 
 /// Sends bookings as they are at a revision, in as many messages as it takes; the watcher has all up to `had`.
 async fn tell(
     core: &Core,
+    scope: &Scope,
     writer: &Writer<v1::WatchBookingsResponse>,
     revision: u64,
     lots: &[&Arc<Booking>],
@@ -106,7 +108,7 @@ async fn tell(
     let mut parts = bookings.chunks(BOOKINGS_PER_MESSAGE).peekable();
     while let Some(part) = parts.next() {
         let wire = |lots: &&[&Arc<Booking>]| {
-            shown_lots(core, &lots.iter().copied().cloned().collect::<Vec<_>>()).ok()
+            shown_lots(core, &scope.caller, &lots.iter().copied().cloned().collect::<Vec<_>>()).ok()
         };
         let message = v1::WatchBookingsResponse {
             header: Some(core.header(revision)),
@@ -140,7 +142,7 @@ async fn stream_changes(
         for (revision, changes) in revised {
             let shown: Vec<_> = changes.bookings.values().filter(|b| scope.holds(b)).collect();
             if !shown.is_empty() {
-                tell(core, writer, revision, &shown, after).await?;
+                tell(core, scope, writer, revision, &shown, after).await?;
                 told = Instant::now();
             }
             after = revision;

@@ -63,8 +63,15 @@ fn read_for(core: &Core, buyer: Option<&Caller>, mut order: Option<v1::Order>) -
     Ok(order)
 }
 
-/// [`read`] for a new order, which also gets its buyer's standing exclusions.
+/// [`read_asked`] for an order to quote or book.
 pub(super) fn read_new(core: &Core, buyer: &Caller, order: Option<v1::Order>) -> Result<Order, Refusal> {
+    let order = read_asked(core, buyer, order)?;
+    core.consensus.with_view(|view| super::booked_times::check_repeat(&view.state.0, &buyer.id, &order))?;
+    Ok(order)
+}
+
+/// [`read`] for a new order, which may lack times. It also gets its buyer's standing exclusions.
+pub(super) fn read_asked(core: &Core, buyer: &Caller, order: Option<v1::Order>) -> Result<Order, Refusal> {
     let mut order = read_for(core, Some(buyer), order)?;
     core.consensus.with_view(|view| view.state.0.check_booked_answer(&buyer.id, &order))?;
     if order.options.as_ref().is_some_and(|options| options.first_article && options.first_article_s == 0) {

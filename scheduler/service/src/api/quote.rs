@@ -81,7 +81,10 @@ async fn improved(core: &Core, caller: Caller, order: &Order, automatic: &Automa
     let mut quoted = core.planner.complete_offers(caller, order, fast, newest).await?;
 
     let soonest = quoted.options.first().map(|option| &option.candidate);
-    let first = soonest.map(|it| [notes::late(order, it.completes_at), notes::split(&it.sub_lots)]);
+    let earliest =
+        order.booked_answer().and_then(|_| core.applied().as_of(core.clock.now_s()).earliest_promise(order));
+    let first =
+        soonest.map(|it| [notes::of_date(order, it.completes_at, earliest), notes::split(&it.sub_lots)]);
     quoted.notes.splice(0..0, first.into_iter().flatten().flatten().chain(automatic.notes(order)));
     Ok(quoted)
 }

@@ -4,7 +4,7 @@ use super::capacity::sees_plant;
 use super::path;
 use super::plant::check_visible;
 use super::status::{failure, refused};
-use super::{Core, key, own_job};
+use super::{Core, booked_times, key, own_job};
 use crate::planner::Work;
 use crate::wire::{agent, booking as wire, required};
 use millpool_alliance::command::{Event, Happening};
@@ -30,9 +30,13 @@ pub(super) fn assigned_steps<'a>(
     (0..lot.steps.len()).filter(move |k| is_ordered && is_own(&lot.steps[*k]))
 }
 
-/// An order without what a plant may not see: the budget and exclusions, and before the offer the buyer's details.
+/// An order without what a plant may not see: the budget, exclusions and other plants' minutes,
+/// and before the offer the buyer's details.
 pub(super) fn order_for_plant(state: &State, caller: &Caller, id: BookingId, order: &Order) -> v1::Order {
     let mut shown = v1::Order { budget_fen: 0, excluded_plants: Vec::new(), ..wire::order(order) };
+    if let Some(lot) = state.bookings().get(&id) {
+        booked_times::clear_steps(&mut shown, &booked_times::hidden_steps(state, caller, lot));
+    }
     if let Some(options) = &mut shown.options {
         (options.excluded_members, options.allowed_members) = Default::default();
         options.planned_permille.clear();

@@ -87,8 +87,8 @@ pub(super) async fn book(
         )),
         None => Ok(Command::Fulfil(Box::new(Fulfil::BookSlot(slot)))),
     };
-    let outcome = core.execute_if(caller, key, command).await?;
-    let booking = shown_lots(&core, outcome.result.as_ref().map_or(&[][..], |reply| reply.lots()))?;
+    let outcome = core.execute_if(caller.clone(), key, command).await?;
+    let booking = shown_lots(&core, &caller, outcome.result.as_ref().map_or(&[][..], |reply| reply.lots()))?;
     Ok(v1::BookSlotResponse { header: Some(core.header(outcome.revision)), booking: Some(booking) })
 }
 
@@ -103,8 +103,9 @@ pub(super) async fn extend(
     let extension = ExtendSlot { booking, extra_s: request.extra_s, price_max_fen: request.price_max_fen };
     let (revision, lots, response) = match key {
         Some(key) => {
-            let outcome =
-                core.execute(caller, key, Command::carrying(Extension::ExtendSlot(extension))).await?;
+            let outcome = core
+                .execute(caller.clone(), key, Command::carrying(Extension::ExtendSlot(extension)))
+                .await?;
             let lots = outcome.result.as_ref().map_or(&[][..], |reply| reply.lots());
             (outcome.revision, lots.to_vec(), v1::ExtendSlotResponse::default())
         }
@@ -112,17 +113,18 @@ pub(super) async fn extend(
             core.linearize().await?;
             let state = core.applied().as_of(core.clock.now_s());
             let revision = state.revision();
+            let buyer = caller.clone();
             let tried = core
                 .planner
                 .turns
-                .run(Work::Report, caller.clone(), move || preview(state, caller, extension));
+                .run(Work::Report, caller.clone(), move || preview(state, buyer, extension));
             let (lots, response) = tried.await.map_err(failure)?.map_err(|r| refused(&r))?;
             (revision, lots, response)
         }
     };
     Ok(v1::ExtendSlotResponse {
         header: Some(core.header(revision)),
-        booking: Some(shown_lots(&core, &lots)?),
+        booking: Some(shown_lots(&core, &caller, &lots)?),
         end_s: lots.first().and_then(|lot| lot.completes_at()).unwrap_or(0),
         ..response
     })

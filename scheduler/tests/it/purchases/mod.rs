@@ -2,6 +2,7 @@
 
 mod changes;
 mod choice;
+mod kept_minutes;
 mod lead_times;
 mod limits;
 mod lines;

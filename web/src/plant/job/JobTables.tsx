@@ -70,7 +70,7 @@ export function RouteTable({ order, own, neighbours }: RouteProps): ReactNode {
       columns={[
         { title: t('Operation', '工序'), cell: ({ number, name }) => (number ? `${number}. ${name}` : name) },
         { title: t('Where', '加工方'), cell: ({ place }) => place },
-        { title: t('Standard time', '定额工时'), cell: ({ time }) => time },
+        { title: t('Standard time', '定额工时'), cell: ({ time }) => time || '–' },
         { title: t('Requirements', '要求'), cell: ({ needs }) => needs || '–' },
       ]}
     />

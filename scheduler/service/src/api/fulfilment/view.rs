@@ -2,6 +2,7 @@
 
 use super::acceptance;
 use super::outcomes::OutcomeView;
+use crate::api::booked_times::{clear_steps, hidden_steps};
 use crate::api::shop_floor::{assigned_steps, order_for_plant};
 use crate::wire::{Mapped, booking as wire, narrow};
 use millpool_alliance::fulfilment::{
@@ -38,7 +39,12 @@ pub(super) fn fulfilment(state: &State, caller: &Caller, id: BookingId) -> Optio
         }
     };
     let order = whole.order();
-    let shown_order = if is_plant { order_for_plant(state, caller, id, &order) } else { wire::order(&order) };
+    let mut shown_order =
+        if is_plant { order_for_plant(state, caller, id, &order) } else { wire::order(&order) };
+    if !is_plant {
+        clear_steps(&mut shown_order, &hidden_steps(state, caller, whole.first));
+    }
+
     let purchase_number =
         if shown_order.reference.is_empty() { "" } else { state.purchase_number(whole.first) };
 
@@ -107,12 +113,19 @@ pub(super) fn untracked_jobs(state: &State, caller: &Caller, lot: &Booking) -> V
             pay_fen,
             ..Job::new(0, lot.id, plant.id.clone(), plant.member.clone(), 0)
         };
-        Some(plant_job(state, lot, &job, true, caller.role != Role::Buyer))
+        Some(plant_job(state, caller, lot, &job, true, caller.role != Role::Buyer))
     };
     own.chunk_by(|a, b| a + 1 == *b && plant(*a) == plant(*b)).filter_map(shown).collect()
 }
 
-fn plant_job(state: &State, lot: &Booking, job: &Job, knows_buyer: bool, sees_pay: bool) -> v1::PlantJob {
+fn plant_job(
+    state: &State,
+    caller: &Caller,
+    lot: &Booking,
+    job: &Job,
+    knows_buyer: bool,
+    sees_pay: bool,
+) -> v1::PlantJob {
     let known = |text: &str| if knows_buyer { text.to_owned() } else { String::new() };
     // After a job has ended, its operations may be a competitor's.
     let operations = || job.operations.iter().copied().filter(|_| job.is_current());
@@ -131,6 +144,8 @@ fn plant_job(state: &State, lot: &Booking, job: &Job, knows_buyer: bool, sees_pa
             })
         })
     };
+    let hidden = hidden_steps(state, caller, lot);
+    let shows_times = |k: &u32| !hidden.contains(&(*k as usize));
     let work_s = |k: u32| {
         Some(price::reckon(lot.order.route.get(k as usize)?, lot.order.quantity, machine(k)?).work_s)
     };
@@ -148,6 +163,11 @@ fn plant_job(state: &State, lot: &Booking, job: &Job, knows_buyer: bool, sees_pa
     let agreed = operations().map(|k| state.agreed_supplies(lot, k as usize));
     let fixed_fen: i64 = operations().filter_map(|k| state.fixed_fen(lot, k as usize, &job.plant)).sum();
     let proposed_fen = state.proposed_fen_per_piece(lot.id, job.id).unwrap_or(0);
+    let counter = job.counter.as_ref().filter(|_| sees_money).map(|counter| {
+        let mut shown = v1::Counter { fen_per_piece: proposed_fen, ..counter.wire() };
+        shown.times.retain(|times| shows_times(&times.operation));
+        shown
+    });
 
     v1::PlantJob {
         pay_lines: wire::price_lines(
@@ -168,17 +188,13 @@ fn plant_job(state: &State, lot: &Booking, job: &Job, knows_buyer: bool, sees_pa
         assignments: operations().filter_map(assignment).collect(),
         quantity: narrow(lot.order.quantity),
         pieces_arriving: narrow(lot.pieces_for(job.first())),
-        work_s: operations().filter_map(work_s).sum(),
+        work_s: operations().filter(shows_times).filter_map(work_s).sum(),
         pay_fen,
         net_pay_fen: lot.net_pay_fen(pay_fen),
         offer_at_s: job.offer_at,
         free_decline_until_s: job.review_by,
         was_offered: job.was_offered,
-        counter: job
-            .counter
-            .as_ref()
-            .filter(|_| sees_money)
-            .map(|it| v1::Counter { fen_per_piece: proposed_fen, ..it.wire() }),
+        counter,
         first_article: job.first_article.wire(),
         drawing_revision: job.drawing_revision,
         end_cause: job.end_cause.wire(),
@@ -188,7 +204,7 @@ fn plant_job(state: &State, lot: &Booking, job: &Job, knows_buyer: bool, sees_pa
         material: lot.order.material.clone(),
         slot: lot.order.slot().map(|slot| slot.wire()),
         actions: Vec::new(),
-        times: operations().filter_map(times).collect(),
+        times: operations().filter(shows_times).filter_map(times).collect(),
         is_remake: lot.is_remake,
         promised_by_s: lot.promise.by,
         finish_by_s: operations().next_back().and_then(|k| state.lead_time_end(lot, k)).unwrap_or(0),
@@ -214,6 +230,7 @@ pub(in crate::api) fn english(message: &Message) -> String {
 /// A traveller and the party that reads it.
 pub(in crate::api) struct View<'a> {
     state: &'a State,
+    caller: Caller,
     t: &'a Traveller,
     first: &'a Booking,
     party: Party,
@@ -222,7 +239,10 @@ pub(in crate::api) struct View<'a> {
 impl<'a> View<'a> {
     pub(in crate::api) fn of(state: &'a State, caller: &Caller, id: BookingId) -> Option<Self> {
         let t = state.traveller(id)?;
-        Some(View { state, t, first: state.bookings().get(&t.booking)?, party: state.party(caller, t)? })
+        let first = state.bookings().get(&t.booking)?;
+        let party = state.party(caller, t)?;
+
+        Some(View { state, caller: caller.clone(), t, first, party })
     }
 
     fn sees(&self, subject: u32) -> bool {
@@ -333,6 +353,7 @@ impl<'a> View<'a> {
 
         let shown = messages.into_iter().map(|message| v1::TimelineEvent {
             at_s: message.sent_at,
+            subject_id: self.jobs().find(|job| job.plant == message.plant).map_or(0, |job| job.id),
             author_name: match message.is_from_buyer {
                 true => self.state.company_name(&self.t.account()),
                 false => self.state.plant_name(&message.plant),
@@ -367,6 +388,7 @@ impl<'a> View<'a> {
     pub(super) fn job(&self, job: &Job) -> v1::PlantJob {
         let shown = plant_job(
             self.state,
+            &self.caller,
             self.lot_or_first(job.lot),
             job,
             self.party.knows_buyer(self.t),

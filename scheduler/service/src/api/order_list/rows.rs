@@ -1,6 +1,6 @@
 //! A list's rows: reading their orders, and showing their results.
 
-use crate::api::{Core, order};
+use crate::api::{Core, booked_times, order};
 use crate::planner::list::Item;
 use crate::planner::notes;
 use crate::wire::{Mapped as _, booking as wire};
@@ -134,8 +134,12 @@ pub(super) fn conclude(state: &State, row: &mut v1::OrderListRow, result: Result
         Ok(Some(whole)) => {
             let terms = Terms { promised_by: Some(whole.promise().by), ..Terms::default() };
             row.notes.retain(|note| note.code == "PAUSES");
-            row.notes.splice(0..0, order::shown(notes::of_booking(whole, &terms)));
-            row.booking = Some(wire::whole(state, whole));
+            row.notes.splice(0..0, order::shown(notes::of_booking_in(state, whole, &terms)));
+
+            let booking = row.booking.insert(wire::whole(state, whole));
+            if let Some(order) = &mut booking.order {
+                booked_times::clear_steps(order, &booked_times::kept_steps(state, whole.first));
+            }
         }
         Ok(None) => refuse(row, &not_booked()),
         Err(refusal) => refuse(row, refusal),

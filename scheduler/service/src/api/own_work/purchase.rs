@@ -177,7 +177,7 @@ async fn book(
             Ok(booked.booking.unwrap_or_default())
         }
         (buyer, Err(refusal)) => {
-            Ok(booking::booked(core, &*core.refuse(buyer, key.clone(), refusal).await?)?.1)
+            Ok(booking::booked(core, &buyer, &*core.refuse(buyer.clone(), key.clone(), refusal).await?)?.1)
         }
     }
 }

@@ -26,7 +26,7 @@ pub(in crate::api) fn read_question(
     order: Option<v1::Order>,
 ) -> Result<Order, Refusal> {
     let order = order.map(|order| v1::Order { size: Some(order.size.unwrap_or_default()), ..order });
-    order::read_new(core, buyer, order)
+    order::read_asked(core, buyer, order)
 }
 
 /// The plants that can be asked, the most suitable first.
@@ -109,6 +109,10 @@ pub(crate) async fn open(
         return Err(refused(&missing));
     }
     let mut plant_ids = request.plant_ids;
+    if plant_ids.is_empty() {
+        let makers = current(&core).repeating_plants(&caller.id, &order);
+        plant_ids.extend(makers.iter().take(PLANTS_MAX).map(ToString::to_string));
+    }
     if plant_ids.is_empty() {
         // The state machine refuses an invalid order.
         let mut best = ranked(&current(&core), &caller, &order).unwrap_or_default();

@@ -1,9 +1,12 @@
 //! `PartLibraryService`.
 
 use super::{command, counted_page};
+use crate::api::answer_drafts::agreed_fen_per_piece;
+use crate::api::booked_times::{clear_steps, kept_steps_of_part};
 use crate::api::status::refused;
 use crate::api::{Core, key, order, path};
 use crate::wire::{Mapped as _, booking as wire, narrow};
+use millpool_alliance::parts::terms::KeptAnswer;
 use millpool_alliance::parts::{Part, PartCommand, PartName, nearby_quantities, part_key};
 use millpool_alliance::refusal::text;
 use millpool_alliance::{Caller, PrincipalId, Reason, Refusal, State};
@@ -27,8 +30,13 @@ fn shown(state: &State, part: &Arc<Part>) -> v1::LibraryPart {
     if !makers.is_empty() {
         order.options.get_or_insert_default().preferred_plant_ids = makers.wire();
     }
+
+    let hidden = kept_steps_of_part(state, part);
+    clear_steps(&mut order, &hidden);
+
     let measured = part.order.route.iter().enumerate().filter_map(|(k, operation)| {
-        let times = state.measured_times(&part.buyer, number, k, operation)?;
+        let times =
+            state.measured_times(&part.buyer, number, k, operation).filter(|_| !hidden.contains(&k))?;
         Some(v1::PartTimes {
             operation: k as u32,
             lots: times.lots,
@@ -60,10 +68,14 @@ pub(in crate::api) fn last_price(
     let quantity = first.terms.as_ref().map_or(first.order.quantity, |terms| terms.quantity);
     let quantities = if first.terms.is_some() { nearby_quantities(quantity) } else { quantity..=quantity };
 
+    let countered_fen = |kept: &KeptAnswer| {
+        agreed_fen_per_piece(state, last.booking, &kept.offer.plant).map_or(0, |fen| fen - kept.fen_per_piece)
+    };
+
     Some(v1::LastPrice {
         plant_ids: last.plants().map(ToString::to_string).collect(),
         plant_names: last.plants().map(|plant| state.plant_name(plant)).collect(),
-        unit_price_fen: last.unit_price_fen,
+        unit_price_fen: last.unit_price_fen + last.answers.iter().map(countered_fen).sum::<i64>(),
         quantity: narrow(quantity),
         quantity_min: narrow(*quantities.start()),
         quantity_max: narrow(*quantities.end()),

@@ -34,7 +34,6 @@ struct Question<'a> {
 /// What speaks against asking a plant, the weightiest first.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Doubts {
-    has_declined: bool,
     lacks_machine: bool,
     lacks_supplies: bool,
     was_silent: bool,
@@ -73,6 +72,9 @@ async fn ask_locked(
     let mut results = Vec::new();
     for mut question in questions {
         let plant_ids = question.choose_plants(&coverage);
+        if plant_ids.is_empty() {
+            question.refusal.get_or_insert_with(no_plant_left);
+        }
         if !request.preview && question.refusal.is_none() {
             question.refusal = question.send(core, buyer, &plant_ids).await?;
         }
@@ -86,6 +88,14 @@ async fn ask_locked(
         });
     }
     Ok(results)
+}
+
+fn no_plant_left() -> Refusal {
+    let message = msg!(
+        "purchase-no-plant-left",
+        "every plant that has a machine for this part has declined it, or none has one; name the part's steps, or choose a plant yourself"
+    );
+    Refusal::new(Reason::NoEligibleMachine, message)
 }
 
 fn read_questions<'a>(rows: &'a [Row<'a>], asked: &[v1::RowQuestion]) -> Result<Vec<Question<'a>>, Refusal> {
@@ -130,13 +140,18 @@ fn coverage(questions: &[Question<'_>]) -> BTreeMap<String, usize> {
 
 /// Whether a plant has a machine for each step, or else for the blank's shape, or else any that cuts.
 fn can_cut(order: &v1::Order, plant: &v1::EligiblePlant) -> bool {
-    let has = |class: MachineClass| plant.class_ids.iter().any(|id| id == class.name());
     let is_described = !order.route.is_empty() || order.size.is_some_and(|size| size.x_mm > 0);
 
     match is_described {
         true => plant.lacking_class_ids.is_empty(),
-        false => has(MachineClass::Mill) || has(MachineClass::FiveAxis) || has(MachineClass::Lathe),
+        false => cuts_from_solid(plant),
     }
+}
+
+fn cuts_from_solid(plant: &v1::EligiblePlant) -> bool {
+    let classes =
+        [MachineClass::Mill.name(), MachineClass::FiveAxis.name(), MachineClass::Lathe.name(), "turn-mill"];
+    plant.class_ids.iter().any(|id| classes.contains(&id.as_str()))
 }
 
 /// Answers each row without times by its part's last price, if that holds. No plant is troubled.
@@ -214,7 +229,6 @@ impl Question<'_> {
 
     fn doubts(&self, plant: &v1::EligiblePlant) -> Doubts {
         Doubts {
-            has_declined: plant.has_declined,
             lacks_machine: !plant.has_made_part && !can_cut(&self.row.order, plant),
             lacks_supplies: !plant.has_made_part && plant.unlisted.is_some(),
             was_silent: plant.was_silent,
@@ -233,10 +247,32 @@ impl Question<'_> {
         (makers.len() <= PLANTS_MAX && makers.iter().all(may_answer)).then_some(makers)
     }
 
-    /// The eligible plants with the fewest doubts.
+    /// Whether a plant has a machine for a step of the row's route, or else of a route that a plant
+    /// has stated, or else for cutting a blank.
+    fn can_do_step(&self, plant: &v1::EligiblePlant) -> bool {
+        // With a route, only such plants are eligible.
+        if plant.has_made_part || !self.row.order.route.is_empty() {
+            return true;
+        }
+
+        let asked = self.row.enquiries.iter().chain(&self.row.run_out).flat_map(|enquiry| &enquiry.plants);
+        let answers = asked.filter_map(|asked| asked.order.as_ref());
+        let needed: Vec<_> = answers.flat_map(|order| &order.route).map(|step| step.class).collect();
+
+        match needed.is_empty() {
+            true => cuts_from_solid(plant),
+            false => needed.iter().any(|class| plant.class_ids.iter().any(|id| id == class.name())),
+        }
+    }
+
+    /// Of the plants that can do a step and have not declined, those with the fewest doubts.
     fn suitable(&self) -> Vec<&v1::EligiblePlant> {
-        let least = self.eligible.iter().map(|plant| self.doubts(plant)).min();
-        self.eligible.iter().filter(|plant| Some(self.doubts(plant)) == least).collect()
+        let mut plants: Vec<_> =
+            self.eligible.iter().filter(|plant| !plant.has_declined && self.can_do_step(plant)).collect();
+
+        let least = plants.iter().map(|plant| self.doubts(plant)).min();
+        plants.retain(|plant| Some(self.doubts(plant)) == least);
+        plants
     }
 
     /// The named plants, or else the preselected ones. A further quantity goes to the plants that have the others.
