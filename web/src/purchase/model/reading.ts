@@ -47,7 +47,7 @@ function stepsOf({ draft, requirements: { tolerance } }: Row): Draft['steps'] {
   return draft.steps.map((step) => (step === operations.at(-1) ? { ...step, toleranceMm: tolerance } : step));
 }
 
-function hasTime({ runSPerPiece, runMsPerPiece, runSPerLot }: Operation): boolean {
+export function hasTime({ runSPerPiece, runMsPerPiece, runSPerLot }: Operation): boolean {
   return runSPerPiece + runMsPerPiece + runSPerLot > 0;
 }
 

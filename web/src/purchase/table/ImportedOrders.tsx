@@ -15,6 +15,8 @@ import { AmendLines } from './AmendLines';
 import { isActionable, type Line, linesOf } from './lines';
 import { LineTable, type Selection } from './LineTable';
 import { PlanLines } from './PlanLines';
+import { RepeatLines } from './RepeatLines';
+import { isPricedByPlant } from './repeats';
 
 function Missing({ bookings }: { bookings: Booking[] }): ReactNode {
   const [t, format] = [useT(), useFormat()];
@@ -80,7 +82,9 @@ export function ImportedOrders({ name, table, preview, drawings, onPlanning, ...
   const [amending, setAmending] = useState<Line[]>();
   const having = (standing: string): Line[] => lines.filter((line) => standing === 'all' || line.standing === standing);
   const isSelected = (line: Line): boolean => isActionable(line) && !selection.skipped.has(line.key);
-  const [added, changed] = [having('new').filter(isSelected), having('changed').filter(isSelected)];
+  const timed = having('new').filter((line) => !isPricedByPlant(line));
+  const repeated = having('new').filter(isPricedByPlant).filter(isSelected);
+  const changed = having('changed').filter(isSelected);
   // Drawings that were just added are not matched yet.
   const isStale = table.query.isPlaceholderData;
   const labels = {
@@ -123,16 +127,24 @@ export function ImportedOrders({ name, table, preview, drawings, onPlanning, ...
             {t(`Preview changes (${changed.length})`, `预览变更（${changed.length} 个）`)}
           </Button>
         )}
-        {having('new').length > 0 ? (
+        {repeated.length > 0 && (
+          <RepeatLines
+            lines={repeated}
+            disabled={isStale}
+            isPrimary={timed.length === 0}
+            saveMapping={table.saveMapping}
+          />
+        )}
+        {timed.length > 0 ? (
           <PlanLines
             name={name}
-            lines={added}
+            lines={timed.filter(isSelected)}
             disabled={isStale}
             saveMapping={table.saveMapping}
             onPlanning={onPlanning}
           />
         ) : (
-          changed.length === 0 && (
+          having('new').length + changed.length === 0 && (
             <span className="muted">{t('There is nothing new to book.', '没有需要下单的新订单。')}</span>
           )
         )}

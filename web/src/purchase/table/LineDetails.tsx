@@ -86,21 +86,27 @@ export function LineDetails({ line: { row } }: { line: Line }): ReactNode {
       <div className="muted">
         {[placeOf({ sheet: row.sheet, row: row.row }, t), ...facts].filter(Boolean).join(' · ')}
       </div>
-      <PlainTable
-        label={t('Steps as read', '读取到的工序')}
-        rows={row.steps}
-        columns={[
-          { title: t('Step (minutes)', '工序（分钟）'), cell: described, total: () => t('Total', '合计') },
-          { title: t('Setup', '调机'), cell: ({ setupS }) => minutes(setupS), isFigure: true },
-          { title: t('Per piece', '单件'), cell: ({ runMsPerPiece }) => minutes(runMsPerPiece / 1000), isFigure: true },
-          {
-            title: t('Total', '合计'),
-            cell: (step) => minutes(workS([step])),
-            total: (steps) => minutes(workS(steps)),
-            isFigure: true,
-          },
-        ]}
-      />
+      {workS(row.steps) > 0 && (
+        <PlainTable
+          label={t('Steps as read', '读取到的工序')}
+          rows={row.steps}
+          columns={[
+            { title: t('Step (minutes)', '工序（分钟）'), cell: described, total: () => t('Total', '合计') },
+            { title: t('Setup', '调机'), cell: ({ setupS }) => minutes(setupS), isFigure: true },
+            {
+              title: t('Per piece', '单件'),
+              cell: ({ runMsPerPiece }) => minutes(runMsPerPiece / 1000),
+              isFigure: true,
+            },
+            {
+              title: t('Total', '合计'),
+              cell: (step) => minutes(workS([step])),
+              total: (steps) => minutes(workS(steps)),
+              isFigure: true,
+            },
+          ]}
+        />
+      )}
     </div>
   );
 }

@@ -5,13 +5,16 @@ import { Link } from 'react-router';
 import { useCatalogue } from '../../api/catalogue';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
+import { joined } from '../../lib/text';
 import { isOpen, OrderStatus } from '../../orders/status';
 import { Pill } from '../../ui/Pill';
 import { Differences, LineDetails, workS } from './LineDetails';
 import { isActionable, type Line, nameOf } from './lines';
+import { isPricedByPlant } from './repeats';
 
 function Standing({ line }: { line: Line }): ReactNode {
   const [t, { standing, booking, row }] = [useT(), line];
+  if (isPricedByPlant(line)) return <Pill tone="good">{t('Repeat', '复购')}</Pill>;
   if (standing === 'new') return <Pill tone="good">{t('New', '新增')}</Pill>;
   return (
     <>
@@ -50,7 +53,10 @@ export function LineTable({ lines, skipped, setSkipped }: Selection & { lines: L
         <>
           <strong>{nameOf(line, t)}</strong>
           <div className="muted">
-            {format.number(line.row.order!.quantity)} {t('pcs', '件')} · {format.duration(workS(line.row.steps))}
+            {joined(
+              `${format.number(line.row.order!.quantity)} ${t('pcs', '件')}`,
+              workS(line.row.steps) > 0 && format.duration(workS(line.row.steps)),
+            )}
           </div>
           <div className="muted phone-only">{format.date(line.row.order!.dueS)}</div>
           {line.row.drawingNames.map((name) => (
