@@ -1,11 +1,13 @@
 //! `LearningService`.
 
 use super::Core;
+use super::booked_times::kept_steps_of_part;
 use super::booking::{read_id, visible};
 use super::capacity::sees_plant;
 use super::status::refused;
 use millpool_alliance::learning::{HOURS_KEEP_DAYS, PromiseDay, Series, SeriesKind};
 use millpool_alliance::lots::Whole;
+use millpool_alliance::parts::part_key;
 use millpool_alliance::refusal::within;
 use millpool_alliance::registry::Role;
 use millpool_alliance::totals::Grain;
@@ -92,6 +94,17 @@ fn ratios<'a>(all: impl IntoIterator<Item = &'a Series>) -> Vec<v1::TimeRatio> {
     rows
 }
 
+/// The operations of a buyer's parts whose minutes stay with a plant, by part key.
+fn kept_operations(state: &State, buyer: &PrincipalId) -> BTreeSet<(String, usize)> {
+    let mut kept = BTreeSet::new();
+
+    for part in state.library(buyer) {
+        let key = part_key(part.order.part_name().0);
+        kept.extend(kept_steps_of_part(state, part).into_iter().map(|k| (key.clone(), k)));
+    }
+    kept
+}
+
 pub(super) async fn times(
     core: Core,
     caller: Caller,
@@ -108,9 +121,12 @@ pub(super) async fn times(
         ..Default::default()
     };
     if let Some(buyer) = buyer {
+        let kept = if caller.role == Role::Buyer { kept_operations(state, &buyer) } else { BTreeSet::new() };
+        let is_kept = |series: &Series| kept.contains(&(part_key(&series.part), series.operation as usize));
+
         response.buyers = ratios(state.time_series(SeriesKind::Buyer, buyer.as_str()));
         response.programs = ratios(state.time_series(SeriesKind::Programs, buyer.as_str())).pop();
-        response.parts = ratios(state.part_series(&buyer));
+        response.parts = ratios(state.part_series(&buyer).filter(|series| !is_kept(series)));
         return Ok(response);
     }
     let own = state.stations().values().filter(|station| sees_plant(state, &caller, &station.machine.plant));
