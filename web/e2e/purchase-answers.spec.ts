@@ -127,8 +127,6 @@ test('the order, the purchase and the library all repeat a part at its last pric
   await openAs(page, cluster, BUYER, path);
   await bookAll(page, 1);
 
-  // A repeat is free of the one-off cost once the answer binds its plant.
-  await cluster.skipAhead(2 * 3600);
   await openAs(page, cluster, BUYER, path);
 
   async function expectLastPrice() {

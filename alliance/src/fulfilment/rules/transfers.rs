@@ -131,8 +131,9 @@ impl State {
         let place = |k: usize| lot.steps.get(k)?.place.as_ref();
         let times = match (leg.cargo, &leg.to.plant) {
             (Cargo::Return, _) => Some((leg.ready_at, leg.ready_at)),
-            (_, Some(_)) if leg.from.is_buyer() => {
-                place(k).map(|next| (self.material_leaves(lot, next.start), next.start))
+            (_, Some(plant)) if leg.from.is_buyer() => {
+                let needed_at = place(k).map(|next| self.material_needed_at(lot, plant, next.start));
+                needed_at.map(|at| (self.material_leaves(lot, at), at))
             }
             (_, Some(_)) => {
                 place(k).map(|next| (self.last_departure(leg, lot, next.start - trip.seconds), next.start))

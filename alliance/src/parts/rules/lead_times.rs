@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::capacity::lead_time::LeadTime;
+use crate::orders::booking::Booking;
 use crate::parts::terms::{AnswerTerms, EnquiryTerms};
 use std::ops::RangeInclusive;
 
@@ -166,6 +167,39 @@ impl State {
                 self.set_answer_terms(enquiry, plant, Some(started));
             }
         }
+    }
+
+    /// A lead time ends no sooner than the plan that the buyer was promised, at the booking or at
+    /// an amendment. The plant may have confirmed too few days, or been given more pieces.
+    pub(super) fn fit_lead_times_to_plans(&mut self) {
+        let is_new_order =
+            |lot: &&Arc<Booking>| self.bookings().was(&lot.id).is_none_or(|was| was.order != lot.order);
+        let answered = self
+            .changes
+            .bookings
+            .values()
+            .filter(|lot| lot.order.booked_answer().is_some() && !lot.is_remake);
+
+        for lot in answered.filter(is_new_order).cloned().collect::<Vec<_>>() {
+            self.fit_lead_times_to(&lot);
+        }
+    }
+
+    fn fit_lead_times_to(&mut self, lot: &Booking) -> Option<()> {
+        let enquiry = &lot.order.booked_answer()?.enquiry;
+        let mut row = EnquiryTerms::clone(self.answers.terms.get(enquiry)?);
+        let planned_end = |k: usize| Some(lot.steps.get(k)?.place.as_ref()?.end + lot.order.route[k].wait_s);
+
+        for terms in &mut row.answers {
+            let stated = terms.ends_at.clone();
+            for (end, stated_end) in terms.ends_at.iter_mut().zip(&stated) {
+                let same_visit = (0..stated.len()).filter(|k| stated[*k] == *stated_end);
+                *end = same_visit.filter_map(planned_end).fold(*end, i64::max);
+            }
+        }
+
+        self.answers.terms.put(enquiry.clone(), Arc::new(row));
+        Some(())
     }
 
     /// The ends of a booked order's lead times. An amendment to a later release moves them.

@@ -84,6 +84,7 @@ impl State {
             self.book_answer(id)?;
         }
 
+        self.fit_lead_times_to_plans();
         self.update_library();
         if let Some(id) = new {
             self.record_last_price(id);

@@ -115,9 +115,7 @@ impl State {
     /// Answers a new enquiry with its part's last price, if that holds and its plants are asked.
     pub(super) fn repeat_last_price(&mut self, enquiry: &mut Enquiry) -> Result<(), Refusal> {
         let Some(last) = self.holding_price(&enquiry.buyer, &enquiry.order).cloned() else { return Ok(()) };
-        let is_ordered =
-            self.bookings().get(&last.booking).is_some_and(|lot| lot.status != Status::Cancelled);
-        let repeated = last.answers.iter().map(|kept| self.repeated_answer(enquiry, kept, is_ordered));
+        let repeated = last.answers.iter().map(|kept| self.repeated_answer(enquiry, kept, last.booking));
         let Some(orders) = repeated.collect::<Option<Vec<Order>>>() else { return Ok(()) };
 
         for (kept, order) in last.answers.iter().zip(orders) {
@@ -141,9 +139,8 @@ impl State {
         Ok(())
     }
 
-    /// None if the plant is not asked, or can no longer do the work. A fixture is paid once, by the
-    /// first order, as soon as that cannot be cancelled without paying for it.
-    fn repeated_answer(&self, enquiry: &Enquiry, kept: &KeptAnswer, is_ordered: bool) -> Option<Order> {
+    /// None if the plant is not asked, or can no longer do the work. A fixture is paid once.
+    fn repeated_answer(&self, enquiry: &Enquiry, kept: &KeptAnswer, last_order: BookingId) -> Option<Order> {
         let plant = &kept.offer.plant;
         enquiry.plants.iter().find(|asked| asked.plant == *plant)?;
 
@@ -151,15 +148,19 @@ impl State {
             enquiry: enquiry.id.clone(),
             plant: plant.clone(),
             work: None,
-            one_off_fen: if is_ordered && kept.offer.firm_from <= self.now {
-                0
-            } else {
-                one_off_fen(&kept.order)
-            },
+            one_off_fen: if self.pays_one_off(last_order, plant) { 0 } else { one_off_fen(&kept.order) },
             text: String::new(),
         };
         let open = &kept.terms.as_ref()?.open_steps;
         self.answered_order(enquiry, &answer, &kept.order, open).ok().filter(|_| self.has_machines_for(kept))
+    }
+
+    /// Whether a booking pays a plant's one-off cost: it stands, or was charged that when it was cancelled.
+    pub fn pays_one_off(&self, booking: BookingId, plant: &PlantId) -> bool {
+        let is_cancelled = self.bookings().get(&booking).is_some_and(|lot| lot.status == Status::Cancelled);
+        let mut jobs = self.traveller(booking).into_iter().flat_map(|t| &t.jobs);
+
+        !is_cancelled || jobs.any(|job| job.plant == *plant && job.one_off_charged_fen > 0)
     }
 
     /// Keeps the answers that a new booking takes with its part.

@@ -191,3 +191,22 @@ fn a_later_release_moves_the_lead_time() {
     assert!(lot.promise.by > MONDAY + 18 * DAY);
     assert_eq!(shop.alliance.state.lead_time_end(lot, 0), Some(lot.promise.by));
 }
+
+#[test]
+fn the_agreed_start_is_not_in_time_that_another_lot_has() {
+    let mut shop = booked(fair(Default::default()), 4);
+    let first = shop.id;
+    shop.book(shaft(1).lot_of(2000), &[("a", SOON + 5 * HOUR)]);
+
+    let state = &shop.alliance.state;
+    assert_eq!(state.agreed_start(state.bookings().get(&first).unwrap(), 0), Some(SOON + 4 * HOUR));
+}
+
+#[test]
+fn more_pieces_move_the_lead_time_to_their_planned_end() {
+    let mut shop = booked(fair(Default::default()), 1);
+    shop.amend(answered_order(&shop, "q1").unwrap().lot_of(2000), one_lot(2000, &[("a", SOON)])).unwrap();
+
+    let lot = shop.alliance.state.bookings().get(&shop.id).unwrap();
+    assert_eq!(shop.alliance.state.lead_time_end(lot, 0), Some(SOON + 100 * HOUR));
+}

@@ -3,7 +3,6 @@
 
 use super::answer_times::clear_times;
 use crate::wire::{Mapped as _, booking as wire, narrow};
-use millpool_alliance::booking::Status;
 use millpool_alliance::parts::terms::AnswerTerms;
 use millpool_alliance::parts::{AskedPlant, Enquiry, EnquiryStage, nearby_quantities, part_key};
 use millpool_alliance::registry::Machine;
@@ -43,7 +42,7 @@ impl<'a> Given<'a> {
             terms: state.answer_terms(&enquiry.id, plant),
             rates: state.offer_terms(&enquiry.id, plant).map(|terms| &terms.rates),
             text: &asked.text,
-            is_booked: booking.is_some_and(|id| !is_cancelled(state, id)),
+            is_booked: booking.is_some_and(|id| state.pays_one_off(id, plant)),
         })
     }
 
@@ -58,7 +57,7 @@ impl<'a> Given<'a> {
             terms: kept.terms.as_ref(),
             rates: Some(&kept.offer.rates),
             text: &kept.text,
-            is_booked: !is_cancelled(state, last.booking),
+            is_booked: state.pays_one_off(last.booking, plant),
         })
     }
 
@@ -129,10 +128,6 @@ pub(super) fn agreed_fen_per_piece(state: &State, booking: BookingId, plant: &Pl
     let lot_fen: i64 = (0..lot.steps.len()).filter_map(|k| state.fixed_fen(lot, k, plant)).sum();
 
     lot_fen.checked_div(lot.order.quantity).filter(|fen| *fen > 0)
-}
-
-fn is_cancelled(state: &State, booking: BookingId) -> bool {
-    state.bookings().get(&booking).is_some_and(|lot| lot.status == Status::Cancelled)
 }
 
 /// A part without a number is known by its files.

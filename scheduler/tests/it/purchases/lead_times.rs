@@ -146,7 +146,7 @@ async fn a_preview_suggests_both_and_a_lead_time_that_the_plan_cannot_meet_is_qu
 
 #[tokio::test(start_paused = true)]
 async fn the_pool_asks_for_an_open_step_and_the_buyer_gets_one_price_and_one_date() {
-    let mut shop = shop_with_lathe().await;
+    let shop = shop_with_lathe().await;
     let id = shop.create(vec![untimed(1)]).await.id;
     let row = shop.ask(&id, &["p-1"]).await.rows.remove(0);
     shop.answer(turning(&row)).await.unwrap();
@@ -195,7 +195,6 @@ async fn the_pool_asks_for_an_open_step_and_the_buyer_gets_one_price_and_one_dat
         assert_eq!(jobs.iter().map(|job| job.pay_fen).sum::<i64>(), pay_fen, "{member}");
     }
 
-    shop.skip_to_hour(2).await;
     let repeat = again(&shop, 11).await;
     assert_eq!(repeat.rows[0].stage(), Answered);
     assert_eq!(book(&shop, &repeat.id).await.total_fen, 11 * 5700 + price.transport_fen);
@@ -247,13 +246,6 @@ async fn a_repeat_books_at_the_last_price_while_it_holds_and_then_needs_one_conf
     assert_eq!(book(&shop, &id).await.total_fen, 79_000);
 
     shop.list_steel(1500).await;
-    assert_eq!(
-        shop.total_fen(&again(&shop, 10).await.id).await,
-        79_000,
-        "the first order is still free to cancel"
-    );
-
-    shop.skip_to_hour(2).await;
     let repeat = again(&shop, 10).await;
     assert_eq!(todos(&shop, "member:acme").await.enquiries, [], "a draft is private");
     assert_eq!(todos(&shop, "buyer:bo").await.enquiries, []);

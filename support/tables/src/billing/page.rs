@@ -84,22 +84,19 @@ fn details(item: &LedgerItem, detail: Option<&EntryDetail>, utc_offset_s: i32) -
     if let Some(evidence) = &item.evidence {
         let time = |at_s| local_time(at_s, utc_offset_s).strftime("%m-%d %H:%M").to_string();
         let is_fixed = detail.is_some_and(|detail| detail.fixed_price);
-        let priced = |seconds, rate| match is_fixed {
-            true => hours(seconds),
-            false => format!("{} × {}/h", hours(seconds), decimal(rate, 2)),
-        };
+        let priced = |seconds, rate| format!("{} × {}/h", hours(seconds), decimal(rate, 2));
         add(
             true,
             labels::source(evidence.source()),
             &format!("{} – {}", time(evidence.started_at_s), time(evidence.finished_at_s)),
         );
         add(
-            true,
+            !is_fixed,
             bilingual(msg!("label-page-setup", "setup")),
             &priced(evidence.setup_s, evidence.setup_rate_fen_per_hour),
         );
         add(
-            true,
+            !is_fixed,
             bilingual(msg!("label-page-run", "run")),
             &priced(evidence.run_s, evidence.rate_fen_per_hour),
         );

@@ -18,7 +18,7 @@ export function EvidenceFacts({ item, detail, evidence }: Props): ReactNode {
   const { piecesGood, piecesScrapped, piecesCharged, piecesOrdered, gridFactor } = evidence;
   const isFixed = detail?.fixedPrice;
   const priced = (seconds: bigint, rate: bigint): string =>
-    isFixed ? exactDuration(seconds, t) : `${exactDuration(seconds, t)} × ${format.money(rate)}${t('/h', '/小时')}`;
+    `${exactDuration(seconds, t)} × ${format.money(rate)}${t('/h', '/小时')}`;
   const energySource = evidence.energyMeasured ? t(' (measured)', '（实测）') : t(' (modelled)', '（估算）');
   const notes = [
     isFixed &&
@@ -47,8 +47,8 @@ export function EvidenceFacts({ item, detail, evidence }: Props): ReactNode {
           [t('Source of the times', '工时来源'), sourceName(evidence.source, t)],
           [t('Started', '开工时间'), stamp(evidence.startedAtS)],
           [t('Finished', '完工时间'), stamp(evidence.finishedAtS)],
-          [t('Setup', '调机'), priced(evidence.setupS, evidence.setupRateFenPerHour)],
-          [t('Run', '加工'), priced(evidence.runS, evidence.rateFenPerHour)],
+          [t('Setup', '调机'), !isFixed && priced(evidence.setupS, evidence.setupRateFenPerHour)],
+          [t('Run', '加工'), !isFixed && priced(evidence.runS, evidence.rateFenPerHour)],
           [t('Time × rate', '工时 × 单价'), !isFixed && format.money(evidence.meteredFen)],
           [t('Time not charged', '不计费时长'), evidence.excludedS > 0 && exactDuration(evidence.excludedS, t)],
           [

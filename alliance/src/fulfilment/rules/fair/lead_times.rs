@@ -4,11 +4,25 @@
 //! offer, so work that the plant leaves for later moves there, and keeps its machine time.
 
 use super::*;
-use crate::base::window::floor_tick;
+use crate::base::window::{Windows, floor_tick};
 
 /// The lent time that an agreed start leaves before the lead time ends, besides a share of the work.
 const RESERVE_S: i64 = 8 * 3600;
 const RESERVE_PERCENT: i64 = 30;
+
+/// When work of so many open seconds must begin to end by `until`; None if that is before `from`.
+fn count_back(open: &Windows, from: i64, until: i64, work_s: i64) -> Option<i64> {
+    let windows: Vec<_> = open.between(from, until).collect();
+    let mut left_s = work_s;
+
+    for window in windows.iter().rev() {
+        if left_s <= window.length() {
+            return Some(floor_tick(window.end - left_s));
+        }
+        left_s -= window.length();
+    }
+    None
+}
 
 #[doc(hidden)]
 impl State {
@@ -32,21 +46,39 @@ impl State {
         Some(start)
     }
 
-    /// Counts back through the lent time of an operation's machine, at most to its planned start.
+    /// The last start in time that no other lot has on the operation's machine, or else its planned start.
     fn last_start_before(&self, lot: &Booking, k: usize, ends_by: i64, reserve_s: i64) -> Option<i64> {
         let place = lot.steps.get(k)?.place.as_ref()?;
         let station = self.stations().get(&place.machine)?;
         let work_s = price::reckon(&lot.order.planned(k), lot.order.quantity, &station.machine).work_s;
+        let needed_s = place.changeover_s + work_s;
 
-        let mut left_s = work_s * (100 + RESERVE_PERCENT) / 100 + reserve_s;
-        let windows: Vec<_> = station.open.between(place.start, ends_by).collect();
-        for window in windows.iter().rev() {
-            if left_s <= window.length() {
-                return Some(floor_tick(window.end - left_s));
+        let reserve_s = reserve_s + work_s * RESERVE_PERCENT / 100;
+        let mut gap_end = count_back(&station.open, place.start, ends_by, reserve_s).unwrap_or(place.start);
+        let others = station.line.iter().filter(|work| work.operation().is_none_or(|(id, _)| id != lot.id));
+
+        for other in others.rev().take_while(|other| other.end > place.start) {
+            if let Some(start) = count_back(&station.open, other.end, gap_end, needed_s) {
+                return Some(start);
             }
-            left_s -= window.length();
+            gap_end = gap_end.min(other.start);
         }
-        Some(place.start)
+        Some(count_back(&station.open, place.start, gap_end, needed_s).unwrap_or(place.start))
+    }
+
+    /// When a plant needs the buyer's material. A lead time counts on it from its beginning.
+    pub(in crate::fulfilment) fn material_needed_at(
+        &self,
+        lot: &Booking,
+        plant: &PlantId,
+        start: i64,
+    ) -> i64 {
+        if lot.is_remake || self.ask_lead_time(&lot.order, 0, plant).is_none() {
+            return start;
+        }
+
+        let ready_at = lot.created_at.max(lot.order.release) + lot.order.wait_before_s;
+        start.min(self.material_arrives(&lot.order, ready_at))
     }
 
     pub(super) fn lead_time_end_in(&self, t: &Traveller, lot: &Booking, operation: u32) -> Option<i64> {
