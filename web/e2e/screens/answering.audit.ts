@@ -7,7 +7,7 @@ import { button } from '../support/shop';
 
 test('a plant’s answer', async ({ page, start }) => {
   const cluster = await start();
-  const [enquiryId] = await seedEnquiry(cluster);
+  const [enquiryId] = await seedEnquiry(cluster, [{ className: 'lathe' }]);
   await addShop(cluster, 'beibei', '北碚机械', 'mill');
   await openAs(page, cluster, PLANNER, `/enquiries/${enquiryId}`);
   await audit(page, 'answer-form', 'plant /enquiries/:id', 'rough guess');

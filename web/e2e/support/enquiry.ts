@@ -12,7 +12,7 @@ import { expect } from './test';
  * Asks a plant with one lathe and no price list for finished parts: a sleeve at two quantities, a pin without a blank, and
  * a ring that is heat-treated. Returns the ids of the four records.
  */
-export async function seedEnquiry(cluster: Cluster): Promise<string[]> {
+export async function seedEnquiry(cluster: Cluster, sleeveRoute: { className: string }[] = []): Promise<string[]> {
   await seedRules(cluster);
   await addShop(cluster, 'jialing', '嘉陵精密', 'lathe');
   const buyer = await tokenOf(cluster, BUYER);
@@ -21,8 +21,8 @@ export async function seedEnquiry(cluster: Cluster): Promise<string[]> {
 
   const sleeve = { ...CONTACT, line: '1', part: '轴套', drawings: [model] };
   const rows = [
-    { details: sleeve, massG: 2400n },
-    { details: sleeve, massG: 2400n, quantity: 100 },
+    { details: sleeve, route: sleeveRoute, massG: 2400n },
+    { details: sleeve, route: sleeveRoute, massG: 2400n, quantity: 100 },
     {
       details: { ...CONTACT, line: '2', part: '销轴', drawings: [pdf], note: '<b>两端倒角</b>' },
       size: undefined,

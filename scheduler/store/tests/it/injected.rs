@@ -45,6 +45,7 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
     ("learning/record.rs", "record_promises", "unsent_parts_are_late_and_neither_billed_nor_counted_as_kept"),
     ("rules/token_warnings.rs", "warns_of_tokens", "a_company_is_warned_once_before_its_token_expires"),
     ("rules/lead_times.rs", "checked_terms", "lead_times_messages_and_last_prices_need_format_20"),
+    ("rules/repeats.rs", "record_last_price", "lead_times_messages_and_last_prices_need_format_20"),
     ("rules/messages.rs", "send_enquiry_message", "lead_times_messages_and_last_prices_need_format_20"),
     (
         "rules/enquiries.rs",
