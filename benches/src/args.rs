@@ -243,6 +243,9 @@ pub(crate) struct Promises {
     /// Skip the daily count of plants whose plan is proven optimal; no other result changes
     #[arg(long, requires = "conditions")]
     pub(crate) no_plant_proofs: bool,
+    /// Also compute the solver's lower bound on the money for the orders that `millpool` has completed
+    #[arg(long, requires = "conditions")]
+    pub(crate) bound: bool,
     /// The service level of the policy `millpool` and its ablations, in place of the preset's
     #[arg(long, value_name = "BASIS_POINTS", requires = "conditions")]
     pub(crate) service_level: Option<u32>,

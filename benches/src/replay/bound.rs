@@ -19,7 +19,7 @@ use std::collections::BTreeSet;
 pub(super) fn of(scenario: &Scenario, end: &State) -> anyhow::Result<Measures> {
     let Scenario { empty, period, .. } = scenario;
     let mut pool = Pool::build(empty, period.start);
-    let cost_fen = least_cost_fen(empty, &pool, end)?;
+    let cost_fen = least_cost_fen(&pool, hindsight_jobs(empty, &pool, end, period.start)?)?;
     // In an empty shop without initial families, no order pays for a changeover.
     pool.shop.machines.iter_mut().for_each(|machine| machine.initial_family = None);
     let lines = solver::Lines::new(&pool.shop);
@@ -74,10 +74,25 @@ fn most_that_fit(mut needs_s: Vec<i64>, mut left_s: i64) -> usize {
     needs_s.into_iter().take_while(fits).count()
 }
 
-/// A lower bound on the cost of any schedule of the completed orders, fen.
-fn least_cost_fen(empty: &State, pool: &Pool, end: &State) -> anyhow::Result<i64> {
+/// A lower bound on the money for the measured orders that Millpool completed in state `end`, fen.
+/// It also has the hours that own orders take at short notice.
+pub(super) fn least_money_fen(scenario: &Scenario, end: &State) -> anyhow::Result<i64> {
+    let pool = Pool::build(&scenario.empty, scenario.period.start);
+    let mut jobs = hindsight_jobs(&scenario.empty, &pool, end, scenario.measured.start)?;
+
+    jobs.iter_mut().for_each(|job| job.tardiness_weight = 0);
+    least_cost_fen(&pool, jobs)
+}
+
+/// The completed lots that were booked from `since` on.
+fn hindsight_jobs(empty: &State, pool: &Pool, end: &State, since: i64) -> anyhow::Result<Vec<solver::Job>> {
     let mut jobs = Vec::new();
     for booking in completed(end) {
+        let booked_at = end.lots(&booking.id).first().map_or(booking.created_at, |first| first.created_at);
+        if booked_at < since {
+            continue;
+        }
+
         // A repair may exceed the deadline and the budget, so the bound must allow that too.
         let deadline = booking.order.deadline.max(booking.completes_at());
         let order = Order { deadline, budget_fen: None, ..Order::clone(&booking.order) };
@@ -85,9 +100,14 @@ fn least_cost_fen(empty: &State, pool: &Pool, end: &State) -> anyhow::Result<i64
             id: booking.id.to_string(),
             // The option to reject can only lower the bound, and spares the solver the search for a complete plan.
             rejection_cost: Some(4 * end.cost_of(booking, 0)),
-            ..pool.job_of_order(&empty.as_of(booking.created_at), &order, &Terms::default())?
+            ..pool.job_of_order(&empty.as_of(booked_at), &order, &Terms::default())?
         });
     }
+    Ok(jobs)
+}
+
+/// A lower bound on the cost of any schedule of some jobs, fen.
+fn least_cost_fen(pool: &Pool, jobs: Vec<solver::Job>) -> anyhow::Result<i64> {
     let instance = solver::Instance {
         name: "hindsight".into(),
         tick_seconds: TICK_S,

@@ -9,6 +9,7 @@
 //! - [`running`]: the reports on an operation with a wrong time. [`work`]: its real end. [`numeric`]: quantiles and roots.
 //! - [`guesses`]: the ends that plants name. [`shipping`]: material and workpieces on the road.
 //! - [`due_dates`]: when buyers want their parts. [`moves`] and [`turns`]: how often the plan changes.
+//! - [`money`]: what bookings, optimisation and repairs add to the cost.
 //! - [`own_jobs`]: the plants' own work at short notice. [`own_planning`] enters it, and [`own_floor`] makes it.
 
 mod bound;
@@ -17,6 +18,7 @@ mod due_dates;
 mod floor;
 mod guesses;
 mod machine_shop;
+mod money;
 mod moves;
 mod numeric;
 mod own_floor;

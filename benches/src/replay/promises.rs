@@ -7,6 +7,7 @@ mod checks;
 mod row;
 mod totals;
 
+use super::bound;
 use super::scenario::Scenario;
 use super::simulation::{Event, events};
 use super::time_errors::TimeErrors;
@@ -74,6 +75,9 @@ pub(crate) fn run(args: &Args, weeks: i64) -> anyhow::Result<Vec<Row>> {
     args.destination.print(row::NOTES);
     for (index, row) in rows.iter().enumerate() {
         args.destination.print(format!("Row {}: {}", index + 1, row.totals.causes()));
+        if let Some(money) = row.totals.money() {
+            args.destination.print(format!("Row {}: {money}", index + 1));
+        }
     }
     check_targets(args, &mut rows);
     Ok(rows)
@@ -161,6 +165,9 @@ fn simulate(args: &Args, case: Case, scenario: &Scenario, totals: &mut Totals) -
         }
     }
     totals.add(scenario, &simulation)?;
+    if options.bound && case.policy == Contender::Millpool {
+        *totals.bound_fen.get_or_insert(0) += bound::least_money_fen(scenario, &simulation.state)?;
+    }
     simulation.check()
 }
 

@@ -1,6 +1,7 @@
 //! One policy on one scenario. It fails if the state machine refuses a booking, a repair or an optimisation.
 
 use super::floor::Floor;
+use super::money::{Money, Stage};
 use super::moves::Moves;
 use super::own_floor::OwnFloor;
 use super::own_planning::{self, Repairs};
@@ -72,6 +73,7 @@ pub(super) struct Simulation<'a> {
     /// The time and the proven gap of each round with a bound, percent of the cost.
     pub(super) gaps: Vec<(i64, f64)>,
     pub(super) moves: Moves,
+    pub(super) money: Money,
     /// The time spent on repairs of own and pool work, with their log entries.
     pub(super) repair_time: Duration,
     pool: Pool,
@@ -193,6 +195,7 @@ impl<'a> Simulation<'a> {
             changed_plant: BTreeSet::new(),
             gaps: Vec::new(),
             moves: Moves::default(),
+            money: Money::default(),
             repair_time: Duration::ZERO,
             pool,
             optimiser: Optimiser::default(),
@@ -295,6 +298,7 @@ impl<'a> Simulation<'a> {
         }
         self.repair_time += began.elapsed();
 
+        self.money.observe(Stage::Queues, &self.state);
         self.moves.observe(&self.state);
         Ok(())
     }
@@ -331,6 +335,7 @@ impl<'a> Simulation<'a> {
                     self.own_repairs.run(&mut self.state, &member, at).context("repairing own work")?;
                 self.repair_time += began.elapsed();
                 self.note_plants(&moves);
+                self.money.observe(Stage::OwnWork, &self.state);
             }
         }
         Ok(())
@@ -340,6 +345,7 @@ impl<'a> Simulation<'a> {
         let effect = own_planning::enter(self.scenario, &mut self.state, jobs)?;
         self.note_plants(&effect.moves);
         self.taken_back += effect.disturbed;
+        self.money.observe(Stage::OwnWork, &self.state);
         Ok(())
     }
 
@@ -367,6 +373,7 @@ impl<'a> Simulation<'a> {
         let stated =
             |lot: &Arc<Booking>| (lot.clone(), self.state.confidence_bp(reply.lots(), lot.promise.by));
         self.booked.extend(reply.lots().iter().map(stated));
+        self.money.observe(Stage::Booking, &self.state);
         Ok(())
     }
 
@@ -390,6 +397,7 @@ impl<'a> Simulation<'a> {
     }
 
     fn repair_lots(&mut self, lots: Vec<BookingId>) -> anyhow::Result<()> {
+        self.money.observe(Stage::Floor, &self.state);
         let began = Instant::now();
 
         for id in lots {
@@ -405,6 +413,7 @@ impl<'a> Simulation<'a> {
         }
 
         self.repair_time += began.elapsed();
+        self.money.observe(Stage::Repair, &self.state);
         Ok(())
     }
 
@@ -441,6 +450,7 @@ impl<'a> Simulation<'a> {
         let (kind, now, base_revision) = (PlanKind::Optimisation, self.state.now(), self.state.revision());
         self.note_plants(&moves);
         apply(&mut self.state, now, Command::CommitPlan { kind, base_revision, moves, figures })?;
+        self.money.observe(Stage::Optimisation, &self.state);
         Ok(())
     }
 }

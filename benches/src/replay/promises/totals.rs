@@ -2,6 +2,7 @@
 
 use super::calibration::Dates;
 use super::causes::{self, Cause};
+use crate::replay::money::{self, Stage};
 use crate::replay::numeric::standard_error;
 use crate::replay::scenario::{Scenario, order_standard_s};
 use crate::replay::simulation::Simulation;
@@ -54,6 +55,13 @@ pub(super) struct Totals {
     cost_fen: i64,
     /// The tardiness in that cost. Nobody pays it.
     penalty_fen: i64,
+    /// The money for the completed lots, by what has added it.
+    paid_fen_by_stage: BTreeMap<Stage, i64>,
+    /// Their changeovers, and their trips between plants.
+    changeovers_fen: i64,
+    trips_fen: i64,
+    /// The solver's lower bound on that money, with `--bound`.
+    pub(super) bound_fen: Option<i64>,
     standard_s: i64,
     /// Percent, of each round with a bound, sorted.
     gaps: Vec<f64>,
@@ -163,6 +171,14 @@ impl Totals {
         // After the last step, only the tardiness is left.
         self.penalty_fen += state.cost_of(lot, lot.steps.len());
         self.standard_s += order_standard_s(&lot.order);
+
+        let paid_fen =
+            money::work_fen(state, lot) + money::premiums_fen(state, lot) + detours_fen + changeovers_fen;
+        for (stage, fen) in simulation.money.of(lot.id, paid_fen) {
+            *self.paid_fen_by_stage.entry(stage).or_default() += fen;
+        }
+        self.changeovers_fen += money::changeovers_fen(state, lot) + changeovers_fen;
+        self.trips_fen += money::trips_fen(state, lot) + detours_fen;
     }
 
     /// Records a lot as it was booked. An order's further lots follow its first.
@@ -268,6 +284,23 @@ impl Totals {
     /// The counts of late own orders and missed promises, by their main causes.
     pub(super) fn causes(&self) -> String {
         format!("late own orders {:?}; missed promises {:?}", self.own_late_by_cause, self.missed_by_cause)
+    }
+
+    /// Where the money has gone, in CNY per standard hour.
+    pub(super) fn money(&self) -> Option<String> {
+        let amount = |fen: i64| cny_per_hour(fen, self.standard_s);
+        let stages = self.paid_fen_by_stage.iter().map(|(stage, fen)| format!("{stage:?} {:+.1}", amount(*fen)));
+        let bound = self.bound_fen.map(|fen| format!("; lower bound {:.1}", amount(fen)));
+
+        (self.standard_s > 0).then(|| {
+            format!(
+                "CNY/h by stage: {}; of that changeovers {:.1}, trips {:.1}{}",
+                Vec::from_iter(stages).join(", "),
+                amount(self.changeovers_fen),
+                amount(self.trips_fen),
+                bound.unwrap_or_default()
+            )
+        })
     }
 
     /// The money paid, CNY per standard hour.
