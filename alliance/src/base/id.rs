@@ -1,39 +1,13 @@
 //! Typed ids: cheap to clone, ordered, at most 40 characters.
 //!
-//! Tables are searched by them all the time, and a text lies elsewhere in memory than the table. So an id has the beginning
-//! of its text in itself, which decides nearly every comparison.
-//!
 //! A booking's is a number, since bookings are what there are many of, and every line and table compares their ids.
 
+use crate::base::name::Name;
 use crate::base::refusal::{Reason, Refusal};
 use millpool_messages::msg;
-use std::hash::{Hash, Hasher};
-use std::sync::Arc;
 
 /// Longest id, characters.
 pub const ID_LENGTH_MAX: usize = 40;
-
-/// An id's text, in the order of texts.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Name {
-    /// Its first bytes, the first the most significant, and zeros behind a shorter one.
-    head: [u64; 2],
-    text: Arc<str>,
-}
-
-impl From<&str> for Name {
-    fn from(text: &str) -> Self {
-        let mut head = [[0; 8]; 2];
-        head.as_flattened_mut().iter_mut().zip(text.bytes()).for_each(|(to, byte)| *to = byte);
-        Name { head: head.map(u64::from_be_bytes), text: text.into() }
-    }
-}
-
-impl Hash for Name {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        self.text.hash(state);
-    }
-}
 
 macro_rules! ids {
     ($($(#[$doc:meta])* $name:ident, $field:literal;)*) => {$(
@@ -54,7 +28,7 @@ macro_rules! ids {
 
             /// The id as text.
             pub fn as_str(&self) -> &str {
-                &self.0.text
+                self.0.as_str()
             }
         }
 

@@ -10,6 +10,7 @@ pub mod id;
 pub mod injected;
 pub(crate) mod limits;
 mod map;
+mod name;
 pub mod refusal;
 pub mod restoration;
 pub(crate) mod rounding;

@@ -56,7 +56,14 @@ map! {
 map! {
     mod route, Vec<Operation> => Vec<v1::Operation>,
     |own| own.iter().map(operation::wire).collect(),
-    |wire| wire.into_iter().enumerate().map(|(index, step)| operation::read(step, index)).collect()
+    |wire| {
+        // `collect` would leave spare capacity in every stored order.
+        let mut route = Vec::with_capacity(wire.len());
+        for (index, step) in wire.into_iter().enumerate() {
+            route.push(operation::read(step, index)?);
+        }
+        Ok(route)
+    }
 }
 map! {
     mod drawings, Vec<Drawing> => Vec<v1::Drawing>,
