@@ -14,6 +14,7 @@ use crate::base::refusal::Refusal;
 use crate::fulfilment::Traveller;
 use crate::ledger::Body;
 use crate::orders::booking::{Booking, Status};
+use crate::own::Plan;
 use crate::replication::idempotency;
 use crate::state::State;
 
@@ -51,6 +52,10 @@ pub fn forget_bookings(state: &mut State, most: usize) {
 pub fn count_as_open(state: &mut State, ids: impl IntoIterator<Item = BookingId>) {
     ids.into_iter().for_each(|id| state.count_as_open(id));
     state.keep();
+}
+
+pub fn retimed_in_full(state: &State, member: &MemberId) -> Option<Plan> {
+    state.retimed_in_full(member)
 }
 
 pub fn check_room(state: &State) -> Result<(), Refusal> {

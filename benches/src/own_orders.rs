@@ -99,8 +99,12 @@ pub(crate) fn run(args: &Args, count: usize) -> anyhow::Result<Results> {
                 .note(format!("{operations} own operations, applying a booking at {place} plant: {times}"));
         }
     }
-    let reports = bench.reports(&mut full)?.summary();
-    bench.results.note(format!("applying a report on one of them: {reports}"));
+    let (mut tenth, _) = bench.plan(count / STEPS)?;
+    let few = bench.reports(&mut tenth)?;
+    let many = bench.reports(&mut full)?;
+    bench.results.note(format!("applying a report on one of them: {}", many.summary()));
+    bench.results.note(format!("applying a report among {count} own operations: {}", few.summary()));
+    bench.results.check(&targets::OWN_REPORT_GROWTH, many.percentile(50) / few.percentile(50));
     bench.results.check(&targets::OWN_PLAN, took_s);
     bench.results.check(&targets::OWN_PLAN_GROWTH, took_s / small_s);
     bench.results.check(&targets::OWN_QUOTE, p99_ms);

@@ -181,6 +181,12 @@ pub(crate) const OWN_PLAN_GROWTH: Target = Target {
     limit: Most(12.0),
     unit: "times",
 };
+pub(crate) const OWN_REPORT_GROWTH: Target = Target {
+    label: "time of a report relative to one among a tenth of the own steps",
+    json_name: "time of a report relative to one among a tenth of the own steps",
+    limit: Most(2.0),
+    unit: "times",
+};
 pub(crate) const OWN_REIMPORT: Target = Target {
     label: "preview of a second import",
     json_name: "preview of a second import",

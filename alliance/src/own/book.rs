@@ -169,6 +169,11 @@ impl Book {
         self.site(plant).is_none_or(|site| !site.reports_progress)
     }
 
+    /// Whether that holds for any of its plants. Every order's plant has a site.
+    pub(super) fn assumes_any_progress(&self) -> bool {
+        self.sites.iter().any(|site| !site.reports_progress)
+    }
+
     /// The index of the order with this number.
     pub fn position(&self, number: u32) -> Option<usize> {
         // Numbers ascend, and the recent ones mostly have no gaps.

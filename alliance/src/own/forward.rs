@@ -105,7 +105,7 @@ impl Pass<'_> {
             demands.hold(Window::new(task.start, task.end), spells.as_ref(), &mut self.usage);
         }
 
-        if task.end != plan.tasks[t].end {
+        if task.end != plan.tasks[t].end || self.trigger == Trigger::Events && task != plan.tasks[t] {
             let (order, _) = self.timing.positions.locate(t);
             self.reach.record(self.timing.positions.whole_order(order), &task, true);
         }
@@ -128,7 +128,8 @@ impl Pass<'_> {
             // A step with tools is always placed, because that takes them.
             let is_reached = self.reach.has_task(whole, &plan.tasks[t])
                 || *has_moved_link[order].get_or_insert_with(|| self.has_moved_link(order))
-                || !timing.book.tools.is_empty() && timing.has_demands(t);
+                || !timing.book.tools.is_empty() && timing.has_demands(t)
+                || self.may_move_by_itself(plan, t, m);
             if is_reached {
                 let released_at = *released[order].get_or_insert_with(|| timing.released_at(plan, order));
                 let place = released_at.and_then(|at| self.placed(plan, t, m, at)).unwrap_or_default();
@@ -141,6 +142,26 @@ impl Pass<'_> {
                 self.last[m as usize] = Some(t);
             }
         }
+    }
+
+    /// Whether a pass after events may move a task that no change has reached. The clock moves near
+    /// ones, and a pass for pool work holds some others in place.
+    fn may_move_by_itself(&self, plan: &Plan, t: usize, machine: u32) -> bool {
+        let Some(near_until) = self.reach.near_until() else { return false };
+        let task = &plan.tasks[t];
+
+        let is_near = self.free[machine as usize] < near_until || task.start < near_until;
+        let is_held = task.pauses || task.pinned_start != 0 || self.timing.has_demands(t);
+        is_near || is_held || self.shares_setup(plan, t, machine)
+    }
+
+    fn shares_setup(&self, plan: &Plan, t: usize, machine: u32) -> bool {
+        let task = &plan.tasks[t];
+        let ahead = self.last[machine as usize];
+
+        task.set_up_since.is_some()
+            || self.handed_on.contains(&(machine, task.end))
+            || ahead.is_some_and(|ahead| self.timing.set_up_since(plan, t, ahead, self.trigger).is_some())
     }
 
     /// Returns whether the task has changed.

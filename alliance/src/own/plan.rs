@@ -392,6 +392,16 @@ impl Outlook {
 }
 
 impl Plan {
+    /// Whether it has the same steps, sequence, working time and arrivals as another.
+    pub(super) fn has_layout_of(&self, other: &Plan) -> bool {
+        self.tasks.len() == other.tasks.len()
+            && self.rolled_at == other.rolled_at
+            && self.sequence == other.sequence
+            && self.working == other.working
+            && self.tool_time == other.tool_time
+            && self.arrivals == other.arrivals
+    }
+
     pub(super) fn new(member: MemberId) -> Plan {
         let (tasks, sequence, outlooks, working, arrivals) = Default::default();
         Plan {

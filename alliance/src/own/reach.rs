@@ -1,6 +1,6 @@
 //! The part of a member's plan that a change has reached. The forward and backward passes derive only that part again.
 
-use super::plan::Task;
+use super::plan::{Plan, Task};
 use super::timing::Timing;
 
 pub(super) struct Reach {
@@ -13,6 +13,8 @@ pub(super) struct Reach {
     orders: Vec<bool>,
     /// By machine: one of its steps was derived again.
     derived: Vec<bool>,
+    /// Set after events: the clock may move a step whose machine is free before this time.
+    near_until: Option<i64>,
 }
 
 impl Reach {
@@ -24,6 +26,7 @@ impl Reach {
             derived: machines.clone(),
             machines,
             orders: vec![true; timing.book.orders.len()],
+            near_until: None,
         }
     }
 
@@ -33,7 +36,39 @@ impl Reach {
         timing.shipments.keys().for_each(|order| orders[*order] = true);
 
         let none = vec![false; machines.len()];
-        Reach { is_total: false, queues: none.clone(), derived: none, machines, orders }
+        Reach { is_total: false, queues: none.clone(), derived: none, machines, orders, near_until: None }
+    }
+
+    /// Also starts from the tasks that events have changed since the plan was `before`.
+    pub(super) fn with_events(
+        mut self,
+        timing: &Timing<'_>,
+        before: &Plan,
+        plan: &Plan,
+        near_until: i64,
+    ) -> Reach {
+        self.near_until = Some(near_until);
+
+        for (t, (old, new)) in before.tasks.iter().zip(&plan.tasks).enumerate() {
+            if old == new {
+                continue;
+            }
+
+            let (order, _) = timing.positions.locate(t);
+            let whole = timing.positions.whole_order(order);
+            self.orders[whole] = true;
+            timing.positions.predecessors(whole).for_each(|(other, _)| self.orders[other] = true);
+
+            for m in old.machine.into_iter().chain(new.machine) {
+                self.machines[m as usize] = true;
+                self.derived[m as usize] = true;
+            }
+        }
+        self
+    }
+
+    pub(super) fn near_until(&self) -> Option<i64> {
+        self.near_until
     }
 
     pub(super) fn is_total(&self) -> bool {

@@ -14,12 +14,14 @@ const KEEP_S: i64 = 30 * 86_400;
 /// Most complete orders that are kept, besides those that open orders wait for.
 const DONE_MAX: usize = 5_000;
 
+#[derive(Clone, PartialEq, Eq)]
 pub(super) struct Row {
     pub(super) record: Arc<Record>,
     pub(super) route: Vec<Task>,
     pub(super) outlook: Outlook,
 }
 
+#[derive(Clone, PartialEq, Eq)]
 pub(super) struct Rows {
     /// By number.
     pub(super) rows: Vec<Row>,
@@ -45,6 +47,14 @@ pub(super) fn is_assumed_done(record: &Record, route: &[Task], outlook: &Outlook
 }
 
 impl Row {
+    fn of(book: &Book, plan: &Plan, positions: &Positions, order: usize) -> Row {
+        Row {
+            record: book.orders[order].clone(),
+            route: plan.tasks[positions.route(order)].to_vec(),
+            outlook: plan.outlooks[order],
+        }
+    }
+
     /// Whether the orders that wait for it cannot have started.
     pub(super) fn blocks_others(&self, now: i64) -> bool {
         self.route
@@ -101,16 +111,17 @@ impl Row {
 impl Rows {
     pub(super) fn of(book: &Book, plan: &Plan) -> Rows {
         let positions = Positions::of(book);
-        let row = |(o, record): (usize, &Arc<Record>)| Row {
-            record: record.clone(),
-            route: plan.tasks[positions.route(o)].to_vec(),
-            outlook: plan.outlooks[o],
-        };
         let steps = plan.sequence.iter().map(|t| positions.locate(*t as usize));
         Rows {
-            rows: book.orders.iter().enumerate().map(row).collect(),
+            rows: (0..book.orders.len()).map(|order| Row::of(book, plan, &positions, order)).collect(),
             sequence: steps.map(|(o, k)| (book.orders[o].number, k)).collect(),
         }
+    }
+
+    /// Some orders without their sequence, for a trial.
+    pub(super) fn of_some(book: &Book, plan: &Plan, positions: &Positions, orders: &BTreeSet<usize>) -> Rows {
+        let rows = orders.iter().map(|order| Row::of(book, plan, positions, *order));
+        Rows { rows: rows.collect(), sequence: Vec::new() }
     }
 
     pub(super) fn position(&self, number: u32) -> Option<usize> {

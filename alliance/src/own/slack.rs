@@ -1,6 +1,6 @@
 //! Reserves, and the backward pass: the latest place of every step that keeps them. O(steps).
 
-use super::plan::{Plan, Stage};
+use super::plan::{Plan, Stage, Task};
 use super::reach::Reach;
 use super::timing::{Timing, handovers};
 use crate::base::window::{LATEST, TICK_S, Window, ceil_tick, floor_tick};
@@ -11,7 +11,13 @@ const OVERRUNS_COVERED: i64 = 2;
 impl Timing<'_> {
     /// Sets each order's target. Its reserve is at least `least_s`, and covers overruns of `overrun_permille` along its most
     /// uncertain chain of steps and links. Steps vary independently, and of overlapping steps only the longer counts.
-    pub(super) fn set_targets(&self, plan: &mut Plan, least_s: i64, overrun_permille: i64) {
+    pub(super) fn set_targets(
+        &self,
+        plan: &mut Plan,
+        least_s: i64,
+        overrun_permille: i64,
+        reach: &mut Reach,
+    ) {
         let overrun_permille = OVERRUNS_COVERED * overrun_permille;
         // By order: the sums of squared minutes before its present run of overlapping steps, and up to its last step so far.
         let mut squares: Vec<Option<(i64, i64)>> = vec![None; plan.outlooks.len()];
@@ -33,14 +39,26 @@ impl Timing<'_> {
             let last = plan.tasks[self.positions.route(order)].last().filter(|_| buffer_s > 0);
             let hours = last.and_then(|task| self.hours_of(task));
             let safe = hours.and_then(|hours| hours.end_at(hours.offset(due - wait_s) - ceil_tick(buffer_s)));
-            plan.outlooks[order].target = floor_tick(due - least_s).min(safe.map_or(due, |end| end + wait_s));
-            plan.outlooks[order].target = plan.outlooks[self.positions.whole_order(order)].target;
+            let whole = self.positions.whole_order(order);
+            let target = match whole == order {
+                true => floor_tick(due - least_s).min(safe.map_or(due, |end| end + wait_s)),
+                false => plan.outlooks[whole].target,
+            };
+            if std::mem::replace(&mut plan.outlooks[order].target, target) != target {
+                reach.add_order(whole);
+            }
         }
     }
 
     /// Derives the latest places from the planned ones, for the steps that a change reaches.
     pub(super) fn backward(&self, plan: &mut Plan, reach: &mut Reach) {
-        for task in plan.tasks.iter_mut().filter(|task| reach.is_total() || task.stage == Stage::Running) {
+        let is_after_events = reach.near_until().is_some();
+        let keeps_place = |task: &&mut Task| match task.stage {
+            Stage::Running => true,
+            Stage::Waiting => reach.is_total(),
+            _ => reach.is_total() || is_after_events,
+        };
+        for task in plan.tasks.iter_mut().filter(keeps_place) {
             (task.latest_start, task.latest_end) = (task.start, task.end);
         }
 

@@ -65,7 +65,7 @@ impl Tables {
         known.cloned().unwrap_or_else(|| Arc::new(Facts::of(book)))
     }
 
-    fn is_stored(&self, book: &Book) -> bool {
+    pub(super) fn is_stored(&self, book: &Book) -> bool {
         self.books.get(&book.member).is_some_and(|stored| std::ptr::eq(&**stored, book))
     }
 
@@ -82,19 +82,20 @@ impl Tables {
         self.put_lines(plan, lines.into_iter().enumerate())
     }
 
-    /// The same after pool work has pushed some steps. They keep their machines, so only the lines in reach are read.
-    pub(super) fn put_pushed_plan(&mut self, plan: Arc<Plan>, reach: &Reach) -> Vec<MachineId> {
-        let Some(book) = self.books.get(&plan.member).filter(|_| !reach.is_total()) else {
+    /// The same after a pass within some reach, for which only the lines that it has derived are read.
+    pub(super) fn put_reached_plan(&mut self, plan: Arc<Plan>, reach: &Reach) -> Vec<MachineId> {
+        if reach.is_total() {
             return self.put_plan(plan);
-        };
-
-        let mut lines = Vec::new();
-        for (m, machine) in book.machines.iter().enumerate().filter(|(m, _)| reach.has_derived_on(*m)) {
-            let Some(old) = self.lines.get(&(plan.member.clone(), machine.id.clone())) else { continue };
-            lines.push((m, old.iter().filter_map(|held| held_by(&plan, held.task)).collect()));
         }
 
-        self.put_lines(plan, lines.into_iter())
+        let mut lines = vec![Vec::new(); plan.working.len()];
+        for &t in &plan.sequence {
+            if let Some(m) = plan.tasks[t as usize].machine.filter(|m| reach.has_derived_on(*m as usize)) {
+                lines[m as usize].extend(held_by(&plan, t));
+            }
+        }
+
+        self.put_lines(plan, lines.into_iter().enumerate().filter(|(m, _)| reach.has_derived_on(*m)))
     }
 
     /// Stores a plan with the lines of some machines, by their index.

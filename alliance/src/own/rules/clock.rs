@@ -60,6 +60,10 @@ impl State {
 
 /// Starts and finishes the steps whose time has come, except on the `idle` machines.
 fn assume_progress(book: &Book, plan: &mut Plan, idle: &BTreeSet<u32>, now: i64) {
+    if !book.assumes_any_progress() && !plan.tasks.iter().any(Task::is_awaited) {
+        return;
+    }
+
     let steps_with_rest = steps_with_rest(book, plan);
     let mut tasks = plan.tasks.iter_mut();
     let mut steps_without_parts = BTreeSet::new();

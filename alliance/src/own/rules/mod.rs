@@ -17,6 +17,7 @@ mod remedies;
 mod reopening;
 mod replacing;
 mod reports;
+mod retiming;
 mod running;
 mod statement;
 mod tools;

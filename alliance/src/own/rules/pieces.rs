@@ -14,7 +14,7 @@ use crate::own::rows::Rows;
 use crate::own::sub_lots::record_of;
 use crate::own::supply::Supply;
 use crate::state::State;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Pieces at hand wait for the others if they take less than this, or than their setup.
@@ -42,7 +42,8 @@ impl State {
 
     /// Applies these rules after a report or a tick, if it can have broken one.
     pub(super) fn settle_pieces(&mut self, book: &mut Arc<Book>, plan: &mut Plan) {
-        let may_be_broken = || self.may_lack_pieces(book, plan) || !self.overdue_repairs(book).is_empty();
+        let lacks_pieces = || self.may_lack_pieces(book, plan) && self.would_settle(book, plan);
+        let may_be_broken = || lacks_pieces() || !self.overdue_repairs(book).is_empty();
         if !self.follows_own_pieces() || !may_be_broken() {
             return;
         }
@@ -64,6 +65,28 @@ impl State {
         }
     }
 
+    /// Whether the rules change any order. They are tried on those that are under way.
+    fn would_settle(&self, book: &Book, plan: &Plan) -> bool {
+        let positions = self.own.positions_of(book);
+        let mut orders = BTreeSet::new();
+        for order in 0..book.orders.len() {
+            let route = positions.route(order);
+            if route.clone().any(|t| positions.is_split(t)) || is_under_way(&plan.tasks[route]) {
+                orders.insert(order);
+                orders.extend(positions.predecessors(order).map(|(other, _)| other));
+            }
+        }
+
+        let fleet = self.own_fleet(book);
+        let before = Rows::of_some(book, plan, &positions, &orders);
+        let mut rows = before.clone();
+        rows.limit_assumptions(&fleet, self.now);
+        rows.sync_sub_lots(self.now);
+        rows.hold_back(&fleet, self.now, &mut book.numbers_given.clone());
+
+        rows != before
+    }
+
     /// Whether a running step follows one that has stopped, or a step has a rest.
     fn may_lack_pieces(&self, book: &Book, plan: &Plan) -> bool {
         let positions = self.own.positions_of(book);
@@ -82,6 +105,15 @@ impl State {
             _ => false,
         })
     }
+}
+
+/// Whether an order has assumed progress, or has begun and is not finished.
+fn is_under_way(route: &[Task]) -> bool {
+    let is_assumed = |task: &Task| task.is_assumed || task.pieces_assumed > 0 || task.has_pieces;
+    let has_begun =
+        |task: &Task| task.stage != Stage::Waiting || task.pieces_done() > 0 || task.outside.pieces_back > 0;
+
+    route.iter().any(is_assumed) || route.iter().any(has_begun) && route.iter().any(Task::is_open)
 }
 
 /// Whether a run stands on a machine that is not expected to work within a day.

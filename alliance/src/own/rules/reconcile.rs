@@ -268,25 +268,13 @@ impl State {
         }
         timing.backward(&mut plan, &mut reach);
         plan.next_due = plan.next_due.min(before.next_due);
-        self.changes.machines.extend(self.own.put_pushed_plan(Arc::new(plan), &reach));
+        self.changes.machines.extend(self.own.put_reached_plan(Arc::new(plan), &reach));
         Ok(())
     }
 
     /// Whether no repair may interrupt a task.
     fn must_finish(&self, task: &Task) -> bool {
         task.stage == Stage::Running && self.has(Feature::OwnStepsFinish)
-    }
-
-    /// A booking starts from its own machines, unless the entry has also changed the member's plan or repairs its queues.
-    fn reach_of_pool_work(&self, timing: &Timing<'_>) -> Reach {
-        let book = timing.book;
-        let is_edited = self.own.plans.changed().any(|(member, ..)| *member == book.member);
-        if !self.has(Feature::OwnLocalRetiming) || timing.is_repair || is_edited {
-            return Reach::total(timing);
-        }
-
-        let changed: BTreeSet<_> = self.stations().changed().map(|(id, ..)| id).collect();
-        Reach::from_machines(timing, book.machines.iter().map(|it| changed.contains(&it.id)).collect())
     }
 
     pub(super) fn retime_member(&mut self, member: &MemberId, impact: Impact) {
@@ -315,10 +303,10 @@ impl State {
             self.roll_working_time(&book, &mut plan);
         }
         let (before, broken_pins) = (plan.outlooks.clone(), count_broken_pins(&plan));
-        // A machinist who reports a finish can start the next step at once.
-        let is_prompt = self.tracks_floor() && book.sites.iter().any(|site| site.reports_progress);
-        let from = self.now + if is_prompt { 0 } else { self.policy.lead_s };
-        self.retime(&book, &mut plan, Trigger::Events, from);
+        let from = self.first_start_after_events(&book);
+        let timing = self.own_timing(&book, &plan);
+        let mut reach = self.reach_of_events(&timing, &plan);
+        self.retime_within(&timing, &mut plan, Trigger::Events, from, &mut reach);
         self.forget_lateness(&book, &mut plan, &before);
 
         // A repair of the queues may yet save late orders. So the next tick tells the member of them, and chooses overtime.
@@ -339,6 +327,7 @@ impl State {
             plan.disturbed_revision = if is_disturbed { self.revision } else { plan.disturbed_revision };
             if self.choose_overtime(&book, &mut plan, Trigger::Events, from) {
                 self.retime(&book, &mut plan, Trigger::Events, from);
+                reach = Reach::total(&timing);
             }
         }
         let pins = count_broken_pins(&plan).saturating_sub(broken_pins);
@@ -351,7 +340,7 @@ impl State {
         } else {
             self.tell_member(&book, &mut plan, pins);
         }
-        self.changes.machines.extend(self.own.put_plan(Arc::new(plan)));
+        self.changes.machines.extend(self.own.put_reached_plan(Arc::new(plan), &reach));
     }
 
     /// Returns the steps to the front of their queues that were assumed to start while pool work was in fact still running.
@@ -451,16 +440,6 @@ impl State {
             );
             self.alert(&account, &summary, |_| {});
         }
-    }
-
-    pub(super) fn retime(&self, book: &Book, plan: &mut Plan, trigger: Trigger, from: i64) {
-        let timing = self.own_timing(book, plan);
-        timing.forward(plan, trigger, ceil_tick(from));
-        timing.set_targets(plan, self.policy.promise_slack_s, self.covered_overrun_permille());
-        timing.backward(plan, &mut Reach::total(&timing));
-
-        let reviews = self.overtime_reviews(book, plan).chain(self.next_repair(book));
-        plan.next_due = reviews.filter(|at| *at > self.now).fold(plan.next_due, i64::min);
     }
 
     pub(super) fn own_arrivals(&self, book: &Book, plan: &Plan) -> Vec<Arrival> {

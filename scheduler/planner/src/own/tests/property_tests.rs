@@ -4,7 +4,7 @@ use super::*;
 use crate::optimise::{Optimiser, Problem};
 use crate::wire::snapshot;
 use millpool_alliance::encoding::checksum;
-use millpool_alliance::{DisturbanceKind, Format, PlanKind};
+use millpool_alliance::{DisturbanceKind, Format, PlanKind, internals};
 
 const MACHINES: [&str; 4] = ["m1", "m2", "锯床", "mill"];
 
@@ -323,6 +323,33 @@ fn reports_between_ticks_keep_the_invariants() {
     }
 
     assert!(accepted > 100, "{accepted}");
+}
+
+#[test]
+fn a_report_gives_the_times_of_a_whole_pass() {
+    let member = MemberId::trusted("ya");
+    let mut compared = 0;
+
+    for seed in 0..20 {
+        let mut run = Run::new(seed);
+        for _ in 0..16 {
+            let change = run.own_order();
+            apply(&mut run.alliance, change).unwrap();
+        }
+
+        for round in 0..30 {
+            if round % 5 == 0 {
+                run.step();
+            }
+            if run.report_by_hand() {
+                let whole = internals::retimed_in_full(&run.alliance.state, &member).unwrap();
+                let stored = own(&run.alliance).plan;
+                assert_eq!((&stored.tasks, &stored.outlooks), (&whole.tasks, &whole.outlooks), "seed {seed}");
+                compared += 1;
+            }
+        }
+    }
+    assert!(compared > 100, "{compared}");
 }
 
 #[test]
