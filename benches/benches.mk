@@ -21,7 +21,7 @@ PROMISES = $(LOAD_TOOL) promises 3 --warm-up 1 --seed 301 --seeds $(MONTHS) --ef
 
 # With this flat reserve, first come promises about as late as Millpool.
 bench-promises: data build ## Simulated months with own orders, material and a real shop's overruns; needs DATA=DIR [MONTHS=10]
-	@$(PROMISES) --due-dates mixed --policies millpool,matched --reserve 720 $(LOAD_END)
+	@$(PROMISES) --due-dates mixed --policies millpool,matched --reserve 720 --bound $(LOAD_END)
 	@$(PROMISES) --due-dates rush --policies millpool $(LOAD_END)
 
 bench-replay: build ## Eight simulated weeks over a range of demand; writes docs/images/replay.svg

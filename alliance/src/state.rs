@@ -75,6 +75,7 @@ pub struct State {
     pub(crate) learning: learning::Tables,
     pub(crate) indications: learning::indication::Tables,
     pub(crate) risks: learning::risks::Tables,
+    pub(crate) bids: learning::bid_prices::Tables,
     pub(crate) own: own::Tables,
     pub(crate) documents: documents::Tables,
     pub(crate) notifications: notifications::Tables,

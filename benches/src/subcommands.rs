@@ -51,6 +51,7 @@ const PROMISES: &[&str] = &[
     "round_hours",
     "prove_every",
     "no_plant_proofs",
+    "bound",
     "service_level",
     "plant_change",
     "export",

@@ -18,6 +18,7 @@
 //! - `explain`: why a job is rejected or late, and what would help ([`explain()`]);
 //! - `conflict`: a minimal set of promises that cannot all be kept ([`Conflict`]);
 //! - `solve`: the stages of a solve;
+//! - `bid_prices`: what an hour of each machine is worth;
 //! - `catch_up`: the overtime and purchases that put late orders on time ([`catch_up()`]);
 //! - `exact`: proofs and repairs for parts of a plan ([`Exact`]);
 //! - [`generate`]: seeded instances for benchmarks and tests.
@@ -28,6 +29,7 @@
 
 #[doc(hidden)]
 pub mod bench;
+mod bid_prices;
 mod bound;
 mod catch_up;
 mod conflict;
@@ -50,6 +52,8 @@ mod solve;
 mod sort;
 mod verify;
 
+#[doc(hidden)]
+pub use bid_prices::{Market, bid_prices};
 pub use bound::{ClassPrices, Prices};
 pub use catch_up::{Bottleneck, CatchUp, ExtraShift, Package, Remedies, Subcontract, catch_up};
 pub use conflict::{Conflict, Overload, Short, Shortage};
@@ -69,6 +73,8 @@ pub use model::{
     Step, TICK_MAX, Tick,
 };
 pub use place::{Aim, Cost, place, place_best, place_options};
+#[doc(hidden)]
+pub use place::{TimePrices, place_priced};
 pub use runtime::{Options, Part, Progress, await_stragglers, use_idle_priority};
 pub use schedule::{Key, Lines, Occupation, Refusal};
 pub use search::{descend, descend_checked, first_come, rebase};

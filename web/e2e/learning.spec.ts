@@ -26,9 +26,11 @@ test('each role sees what was learned from finished work', async ({ page }) => {
   await openAs(page, cluster, costlier, '/reports?tab=lost');
   await expect(page.getByRole('group', { name: 'Lost on price' })).toContainText('2 h');
   await expect(page.getByRole('main')).not.toContainText('嘉陵');
+  await expect(region(page, 'Hours that are wanted')).toContainText('No machine is short of hours');
 
   await openAs(page, cluster, OPERATOR, '/insights?tab=promises');
   await expect(page.getByRole('group', { name: 'Promises kept' })).toContainText('1 / 1');
+  await expect(page.getByRole('group', { name: 'Billed below the promised price' })).toContainText(/¥[\d,]+[\d.]+%/);
   await expect(region(page, 'Learned risks')).toContainText(/Long overruns[\d.]+×.*None on record/);
   await page.getByText('Gap, bound and proofs').click();
   await button(page, 'Check the plan').click();

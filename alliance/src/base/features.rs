@@ -214,6 +214,8 @@ features! {
         TokenWarnings,
         /// An answer has a lead time and can leave steps open. Enquiries have messages, and parts a last price.
         LeadTimes,
+        /// The leader stores bid prices for machine time.
+        BidPrices,
     }
 }
 

@@ -32,6 +32,11 @@ pub struct Window {
 }
 
 impl Window {
+    /// Whether it is not empty, and starts and ends on whole ticks.
+    pub(crate) fn is_on_ticks(&self) -> bool {
+        self.start < self.end && self.start % TICK_S == 0 && self.end % TICK_S == 0
+    }
+
     /// The stretch [start, end).
     #[inline]
     pub fn new(start: i64, end: i64) -> Self {
@@ -63,7 +68,8 @@ impl Windows {
             .map(|w| Window::new(ceil_tick(w.start), floor_tick(w.end)))
             .filter(|w| w.start < w.end)
             .collect();
-        all.sort_unstable();
+        // Callers mostly chain a few sorted lists, which a merge sort uses.
+        all.sort();
         let mut merged: Vec<Window> = Vec::with_capacity(all.len());
         for window in all {
             match merged.last_mut() {

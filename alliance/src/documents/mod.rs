@@ -13,6 +13,7 @@ use crate::fulfilment::feed::FeedImage;
 use crate::fulfilment::reminders::{MarkRead, ReminderImage, SavePlant};
 use crate::fulfilment::slot::{ExtendSlot, SlotImage};
 use crate::fulfilment::{FairAct, OutcomeImage, PolicyChange};
+use crate::learning::bid_prices::{BidPriceImage, BidPrices};
 use crate::learning::indication::IndicationImage;
 use crate::learning::risks::RiskImage;
 use crate::ledger::vat::{PutVatProfile, VatImage};
@@ -159,6 +160,10 @@ pub enum Extension {
     EnquiryMessage(Arc<NewMessage>),
     /// In an image: lead times, messages and last prices.
     AnswerTables(AnswerImage),
+    /// In a command: new bid prices.
+    PutBidPrices(Arc<BidPrices>),
+    /// In an image: the latest ones.
+    BidPriceTables(BidPriceImage),
 }
 
 /// Only for the released `Hash` of [`Document`]. The state hash covers the tables themselves.

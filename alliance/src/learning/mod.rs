@@ -4,10 +4,12 @@
 //! - `observe` takes samples from finished operations, and `estimate` turns them into longer planned times for new orders.
 //! - `record` keeps the histories, and `risks` what adaptive reserves learn.
 //! - `indication` estimates prices from blanks, and questions typed times.
+//! - `bid_prices` stores what each machine's hours are worth.
 //!
 //! An order's ratios are frozen when it is booked, so new samples never invalidate the plan. Prices use stated times only.
 //! Every constant here affects the state, and so belongs to a storage format.
 
+pub mod bid_prices;
 mod estimate;
 mod history;
 pub mod indication;

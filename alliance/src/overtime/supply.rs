@@ -64,6 +64,11 @@ impl State {
         let mut free = Vec::new();
         for period in periods {
             let notice_s = period.notice_s.max(self.policy.lead_s);
+            if taken.is_empty() && period.window.is_on_ticks() {
+                free.extend(period.window.overlaps(&during).then_some(Period { notice_s, ..*period }));
+                continue;
+            }
+
             let rest = Windows::union([period.window]).without(taken.iter().copied());
             free.extend(rest.iter().filter(|it| it.overlaps(&during)).map(|&window| Period {
                 window,

@@ -195,6 +195,7 @@ impl State {
                 Some(Extension::Priced(priced)) => self.state_price(caller, priced),
                 Some(Extension::EnquiryMessage(message)) => self.send_enquiry_message(caller, message),
                 Some(Extension::MarkRead(read)) => self.mark_read(caller, read),
+                Some(Extension::PutBidPrices(prices)) => self.put_bid_prices(prices),
                 _ => self.put_document(document),
             },
             Command::Access(change) => self.change_access(*change),

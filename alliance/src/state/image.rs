@@ -154,6 +154,7 @@ impl State {
             unless_empty(self.reports.image()).map(Extension::ReportTables),
             unless_empty(self.indications.image()).map(Extension::IndicationTables),
             unless_empty(self.answers.image()).map(Extension::AnswerTables),
+            unless_empty(self.bids.image()).map(Extension::BidPriceTables),
         ];
         image
             .documents
@@ -171,6 +172,7 @@ impl State {
         let mut indications = Default::default();
         let mut answers = Default::default();
         let mut reports = Default::default();
+        let mut bids = Default::default();
         for extension in image.documents.iter().filter_map(|document| document.extension()) {
             match extension {
                 Extension::HolidayTables(tables) => holidays = tables.clone(),
@@ -186,6 +188,7 @@ impl State {
                 Extension::ReportTables(tables) => reports = tables.clone(),
                 Extension::IndicationTables(tables) => indications = tables.clone(),
                 Extension::AnswerTables(tables) => answers = tables.clone(),
+                Extension::BidPriceTables(tables) => bids = tables.clone(),
                 _ => {}
             }
         }
@@ -216,6 +219,7 @@ impl State {
             outcomes: fulfilment::OutcomeTables::load(&mut outcomes),
             overtime: crate::overtime::Tables::load(&mut overtime),
             indications: learning::indication::Tables::load(&mut indications),
+            bids: learning::bid_prices::Tables::load(&mut bids),
             risks: learning::risks::Tables::load(&mut risks),
             supplies: crate::supplies::Tables::load(&mut supplies),
             reminders: fulfilment::reminders::Tables::load(&mut reminders),

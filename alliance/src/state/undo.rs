@@ -49,6 +49,6 @@ rollback! {
     tables {
         holidays, vat, slots, outcomes, overtime, risks, supplies, reminders, agreements, reports,
         capacity, orders, schedule, shopfloor, ledger, people, access, fulfilment, parts, learning, documents, notifications,
-        idempotency, own, feeds, indications, answers,
+        idempotency, own, feeds, indications, answers, bids,
     }
 }

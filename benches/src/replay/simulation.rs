@@ -19,7 +19,7 @@ use millpool_alliance::{
 };
 use millpool_scheduler_planner::optimise::{Optimiser, Problem};
 use millpool_scheduler_planner::pool::Pool;
-use millpool_scheduler_planner::{BookingRequest, repair};
+use millpool_scheduler_planner::{BookingRequest, bid_prices, repair};
 use millpool_solver as solver;
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -82,6 +82,7 @@ pub(super) struct Simulation<'a> {
     own_repairs: Repairs,
     lapsed: repair::LapsedOffers,
     ticked_at: i64,
+    priced_at: i64,
 }
 
 /// Runs the scenario until all work is done. Returns the measures and the final state.
@@ -205,6 +206,7 @@ impl<'a> Simulation<'a> {
             own_repairs: Repairs::default(),
             lapsed: repair::LapsedOffers::default(),
             ticked_at: 0,
+            priced_at: 0,
         }
     }
 
@@ -420,6 +422,8 @@ impl<'a> Simulation<'a> {
     fn optimise(&mut self) -> anyhow::Result<()> {
         let Policy::Millpool { iterations, prove_every, uses_milp } = self.policy else { return Ok(()) };
         self.rounds += 1;
+        self.update_bid_prices()?;
+
         let proves =
             self.rounds.is_multiple_of(prove_every) && self.state.now() >= self.scenario.measured.start;
         if self.state.open_bookings().next().is_none() {
@@ -443,6 +447,19 @@ impl<'a> Simulation<'a> {
         }
         let PlanFigures { cost_fen, bound_fen, .. } = pending.figures_only().figures;
         self.gaps.extend(proves.then(|| (self.state.now(), percent(cost_fen - bound_fen, cost_fen))));
+        Ok(())
+    }
+
+    fn update_bid_prices(&mut self) -> anyhow::Result<()> {
+        let now = self.state.now();
+        if now < self.priced_at + bid_prices::EVERY_S {
+            return Ok(());
+        }
+
+        self.priced_at = now;
+        if let Some(command) = bid_prices::update(&self.state) {
+            apply(&mut self.state, now, command).context("storing bid prices")?;
+        }
         Ok(())
     }
 

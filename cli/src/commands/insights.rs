@@ -163,7 +163,22 @@ fn lost_hours(found: &v1::GetLostHoursResponse, output: &mut Output) -> Result<(
         ),
         &sheet,
         output,
-    )
+    )?;
+    scarce_machines(&found.scarce_machines, output)
+}
+
+fn scarce_machines(machines: &[v1::ScarceMachine], output: &mut Output) -> Result<(), Failure> {
+    if machines.is_empty() {
+        return Ok(());
+    }
+
+    let mut sheet = Sheet::new(&["MACHINE", "PLANT", "CLASS", ">AN HOUR MORE WOULD SAVE"]);
+    for row in machines.iter().cloned() {
+        sheet.row([row.machine_id, row.plant_id, row.class_name, display::money(row.bid_fen_per_hour)]);
+    }
+
+    output.line("")?;
+    table("Machines whose hours are wanted. Nobody pays these amounts.", &sheet, output)
 }
 
 fn promises(found: &v1::GetPromiseHistoryResponse, output: &mut Output) -> Result<(), Failure> {
@@ -235,11 +250,19 @@ fn plans(found: &v1::GetInsightsResponse, output: &mut Output) -> Result<(), Fai
             run.moved.to_string(),
         ]);
     }
-    table("Optimisations", &sheet, output)
+    if let Some(savings) = found.savings.filter(|savings| savings.orders > 0) {
+        output.line(&format!(
+            "Orders finished in the last 30 days: {}, billed {} below their promised {}\n",
+            savings.orders,
+            display::money(savings.saved_fen),
+            display::money(savings.promised_fen)
+        ))?;
+    }
+    table("Optimisations of work that had not started", &sheet, output)
 }
 
 fn proof_sheet(proofs: &[v1::PlanProof]) -> Sheet {
-    let mut sheet = Sheet::new(&["RESULT", ">OPERATIONS", ">SAVING FOUND", ">AT MOST", ">MS", "PLANTS"]);
+    let mut sheet = Sheet::new(&["RESULT", ">OPERATIONS", ">CAN BE LOWER BY", ">AT MOST", ">MS", "PLANTS"]);
     for proof in proofs {
         let result = match proof.status() {
             ProofStatus::Optimal => "proven optimal",

@@ -13,12 +13,14 @@
 //! | `orders`, [`list`] | Quotes, bookings, amendments, remakes and order lists, which call the search |
 //! | [`repair`] | Rescheduling after delays and breakdowns |
 //! | [`optimise`], `own` | Better plans for open pool work, and for members' own orders |
-//! | `cost` | What a change to the plan costs |
+//! | `cost`, `bid_prices` | What a change to the plan costs, and what machines' hours are worth |
 //! | [`notes`], [`explain`] | Messages for the buyer |
 //! | `released` | Public items kept for compatibility |
 //!
 //! **Invariant:** only this crate knows both the alliance's types and the solver's.
 
+#[doc(hidden)]
+pub mod bid_prices;
 pub mod explain;
 pub mod list;
 #[doc(hidden)]
@@ -95,6 +97,7 @@ pub fn start(
             .map(drop)?,
     }
     tokio::spawn(own::repair_in_background(handle.downgrade(), consensus.clone()));
+    tokio::spawn(requests::pricing::keep_prices(handle.downgrade(), consensus.clone()));
     tokio::spawn(background::optimise(handle.downgrade(), consensus, clock, schedule));
     Ok(handle)
 }

@@ -8,6 +8,7 @@ use millpool_alliance::MemberId;
 use millpool_alliance::command::Changes;
 use millpool_alliance::forecast::Forecast;
 use millpool_alliance::fulfilment::{Rules, Stop, Traveller};
+use millpool_alliance::learning::bid_prices::BidPrices;
 use millpool_alliance::learning::indication::ShortTimes;
 use millpool_alliance::learning::{MeasuredTimes, Series, SeriesKind};
 use millpool_alliance::line::Station;
@@ -87,6 +88,8 @@ impl<'a> View<'a> {
         fn promise_for(order: &Order, terms: &Terms, forecast: &Forecast) -> i64;
         fn time_series(kind: SeriesKind, owner: &str) -> Option<&'a Series>;
         fn measured_times(buyer: &PrincipalId, part: &str, k: usize, stated: &Operation) -> Option<MeasuredTimes>;
+        fn bid_prices() -> Option<&'a BidPrices>;
+        fn bid_price_fen(machine: &MachineId) -> i64;
 
         // Overtime.
         fn has_overtime() -> bool;

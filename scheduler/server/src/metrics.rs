@@ -72,7 +72,12 @@ pub const METRICS: &[Meter] = &[
         Unit::Count,
         "Integer programs that improved a search's plan",
     ),
-    ("millpool_milp_saved_fen_total", Counter, Unit::Count, "What they saved within the searches, fen"),
+    (
+        "millpool_milp_saved_fen_total",
+        Counter,
+        Unit::Count,
+        "By how much they lowered the score within the searches, fen; this is not money saved",
+    ),
     ("millpool_milp_errors_total", Counter, Unit::Count, "Integer programs that failed; should be 0"),
     (
         "millpool_demand_refused_total",

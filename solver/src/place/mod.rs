@@ -8,7 +8,7 @@ mod query;
 mod rest;
 mod search;
 
-pub use query::Query;
+pub use query::{Query, TimePrices};
 pub use rest::{Least, Rest};
 pub use search::Placer;
 
@@ -53,6 +53,18 @@ pub fn place_options(shop: &Shop, lines: &Lines, job: &Job) -> Vec<Placement> {
     let mut front = Front::default();
     found.retain(|p| front.admits(p.charge, (false, 0), (true, p.carbon)));
     found
+}
+
+/// The Pareto-optimal (completion, cost) placements that cost less than `limit`, earliest first.
+/// Their cost is that of [`Cost::Plan`], plus the price of their machine time.
+pub fn place_priced(
+    shop: &Shop,
+    lines: &Lines,
+    job: &Job,
+    prices: TimePrices<'_>,
+    limit: Fen,
+) -> Vec<Placement> {
+    placements(&Query { time_prices: Some(prices), limit, ..Query::new(shop, lines, job, Cost::Plan) })
 }
 
 /// The primary criterion for a single placement. The others break ties.

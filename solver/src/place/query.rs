@@ -31,6 +31,24 @@ pub struct Query<'a> {
     pub(crate) is_coarse: bool,
     /// If set, planned work may be shifted right.
     pub(crate) shifter: Option<Shifter<'a>>,
+    pub(crate) time_prices: Option<TimePrices<'a>>,
+}
+
+/// Prices of machine time that rise with its start, so a later start in a gap is still never better.
+#[derive(Clone, Copy, Debug)]
+pub struct TimePrices<'a> {
+    /// By machine: the full price.
+    pub fen_per_tick: &'a [Fen],
+    /// Work that starts by then counts nothing.
+    pub free_until: Tick,
+    /// Work that starts this much later counts in full. Positive.
+    pub ramp: Tick,
+}
+
+impl TimePrices<'_> {
+    pub(super) fn fen(&self, machine: usize, start: Tick, work: Tick) -> Fen {
+        self.fen_per_tick[machine] * work * (start - self.free_until).clamp(0, self.ramp) / self.ramp
+    }
 }
 
 impl<'a> Query<'a> {
@@ -50,6 +68,7 @@ impl<'a> Query<'a> {
             makespan: (0, 0),
             by_carbon: false,
             shifter: None,
+            time_prices: None,
             is_coarse: false,
         }
     }

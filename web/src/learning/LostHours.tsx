@@ -1,4 +1,4 @@
-import { useQuery } from '@tanstack/react-query';
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { Segmented } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { useCatalogue } from '../api/catalogue';
@@ -11,6 +11,7 @@ import { type Column, PlainTable } from '../ui/PlainTable';
 import { Section } from '../ui/Section';
 import { learningService } from './api';
 import { requirementName } from './requirements';
+import { ScarceMachines } from './ScarceMachines';
 
 function outcomes(t: Translate): Record<string, [name: string, meaning?: string]> {
   return {
@@ -45,6 +46,7 @@ export function LostHours({ memberName }: { memberName?: (id: string) => string 
   const query = useQuery({
     queryKey: ['learning', 'hours', days],
     queryFn: () => learningService.getLostHours({ days }),
+    placeholderData: keepPreviousData,
   });
   const [title, names] = [t('Hours won and lost', '订单机时得失'), outcomes(t)];
   const hours = (rows: Row[]): string => format.number(rows.reduce((sum, row) => sum + Number(row.workS), 0) / 3600, 1);
@@ -87,6 +89,8 @@ export function LostHours({ memberName }: { memberName?: (id: string) => string 
   );
   const periods = [7, 30, 90].map((value) => ({ value, label: t(`${value} days`, `近 ${value} 天`) }));
   return (
+    <div className="stack">
+    {query.data && <ScarceMachines machines={query.data.scarceMachines} areOwn={!memberName} />}
     <Section
       title={title}
       hint={t(
@@ -97,5 +101,6 @@ export function LostHours({ memberName }: { memberName?: (id: string) => string 
     >
       <Loaded query={query}>{show}</Loaded>
     </Section>
+    </div>
   );
 }

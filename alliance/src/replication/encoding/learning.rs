@@ -1,6 +1,7 @@
 //! The encoding of the learning types. The order of fields and the numbers are part of the storage formats.
 
 use crate::base::encoding::encode;
+use crate::learning::bid_prices::{BidPrice, BidPrices};
 use crate::learning::indication::{ConfirmedPrice, IndicatedPart, MeasuredLot, PriceFactor};
 use crate::learning::risks::{Outages, PoolRisks};
 use crate::learning::*;
@@ -20,3 +21,5 @@ encode! { struct IndicatedPart { key, estimated_ms, answer, measured, is_counted
 encode! { struct ConfirmedPrice { booking, buyer, member, formula_fen, indicated_fen, fen, piece_ms } }
 encode! { struct MeasuredLot { lot, plant, piece_ms } }
 encode! { struct PriceFactor { permille } }
+encode! { struct BidPrice { machine, fen_per_hour } }
+encode! { struct BidPrices { at, prices } }

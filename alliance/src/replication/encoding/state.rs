@@ -30,7 +30,7 @@ macro_rules! tagged {
 encode! {
     struct State { now, bookings_given, plan_revision, policy, optimisation }
     with |sink,
-        holidays, vat, slots, overtime, risks, supplies, reminders, agreements, reports, indications,
+        holidays, vat, slots, overtime, risks, supplies, reminders, agreements, reports, indications, bids,
         format, format_since, restorations, sessions_given, catalogue, capacity, orders, schedule, shopfloor, ledger, people,
         access, fulfilment, outcomes, parts, learning, documents, notifications, idempotency, own, feeds, answers,
     | {
@@ -43,6 +43,7 @@ encode! {
         let crate::overtime::Stored { offers: overtime_offers, supplies, purchases } = overtime.stored();
         let learning::risks::Stored { pool: pool_risks, outages } = risks.stored();
         let learning::indication::Stored { parts: indicated_parts, factor: price_factor } = indications.stored();
+        let learning::bid_prices::Stored { latest: bid_prices } = bids.stored();
         let orders::tables::Stored { bookings } = orders.stored();
         let orders::agreement::Stored { agreements, fixed, offered } = agreements.stored();
         let shopfloor::reports::Stored { counts, pending_counts, refused_reports, aftermath, step_times } = reports.stored();
@@ -76,7 +77,7 @@ encode! {
             221: fixed, 222: offered,
             230: counts, 231: pending_counts, 232: refused_reports, 233: aftermath, 234: step_times,
             280: feeds, 281: feed_items, 310: indicated_parts, 311: price_factor,
-            320: answer_terms, 321: conversations, 322: last_prices,
+            320: answer_terms, 321: conversations, 322: last_prices, 330: bid_prices,
             // A ledger begins with a record.
             70: ledger => [&ledger.head()],
             80: join_tickets, 81: notifications, 82: cursors, 83: warnings, 90: documents,

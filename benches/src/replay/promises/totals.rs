@@ -289,7 +289,8 @@ impl Totals {
     /// Where the money has gone, in CNY per standard hour.
     pub(super) fn money(&self) -> Option<String> {
         let amount = |fen: i64| cny_per_hour(fen, self.standard_s);
-        let stages = self.paid_fen_by_stage.iter().map(|(stage, fen)| format!("{stage:?} {:+.1}", amount(*fen)));
+        let stages =
+            self.paid_fen_by_stage.iter().map(|(stage, fen)| format!("{stage:?} {:+.1}", amount(*fen)));
         let bound = self.bound_fen.map(|fen| format!("; lower bound {:.1}", amount(fen)));
 
         (self.standard_s > 0).then(|| {

@@ -1,14 +1,14 @@
 //! The cost of a change to the plan. Operators only propose moves, and [`added_fen`] decides.
 //!
-//! It counts money, the risk to promises and to own due dates, lateness, waiting, load and the
+//! It counts money, the risk to promises and to own due dates, lateness, waiting, machine time and the
 //! change itself. Searches that try many places estimate it with the same `prices` and `penalty`.
 
-mod load;
+mod machine_time;
 mod own_orders;
 mod penalty;
 pub(crate) mod prices;
 
-pub(crate) use load::load_fen;
+pub(crate) use machine_time::machine_time_fen;
 pub(crate) use own_orders::with_open_steps;
 pub(crate) use penalty::DueDatePenalty;
 
@@ -43,7 +43,12 @@ pub(crate) fn added_fen(trial: Trial<'_>) -> i64 {
     let own_fen = own_orders::added_fen(before, after, &changes.machines);
     let moved_fen = moves.iter().filter(|it| is_noticed(before, it)).count() as i64 * MOVE_FEN;
 
-    money_fen + dates_fen + own_fen + load::added_fen(trial) + moved_fen + plant_changes_fen(before, moves)
+    money_fen
+        + dates_fen
+        + own_fen
+        + machine_time::added_fen(trial)
+        + moved_fen
+        + plant_changes_fen(before, moves)
 }
 
 /// What a loss of confidence below the service level counts.
@@ -59,6 +64,11 @@ pub(crate) fn broken_promise_fen(late_s: i64) -> i64 {
 /// What it counts that an order is not finished until some time.
 pub(crate) fn wait_fen(state: View<'_>, until: i64) -> i64 {
     (until - state.now()) * WAIT_FEN_PER_HOUR / 3600
+}
+
+/// The same for one tick.
+pub(crate) fn wait_fen_per_tick() -> i64 {
+    WAIT_FEN_PER_HOUR * TICK_S / 3600
 }
 
 /// What those of `moves` count that take a job to another plant.

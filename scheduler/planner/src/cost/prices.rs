@@ -1,9 +1,9 @@
 //! What planning counts for time and for lateness. Nobody pays these prices; they only rank plans.
 
 /// An hour by which an order is finished later.
-pub(crate) const WAIT_FEN_PER_HOUR: i64 = 500;
-/// An hour of work on a machine that is fully loaded.
-pub(crate) const LOAD_FEN_PER_HOUR: i64 = 20_000;
+pub(crate) const WAIT_FEN_PER_HOUR: i64 = 600;
+/// Work that starts this far ahead counts its machine's whole bid price.
+pub(crate) const BID_RAMP_S: i64 = 8 * 86_400;
 /// An hour in which a machine stands idle although work is ready.
 pub(crate) const IDLE_FEN_PER_HOUR: i64 = 10_000;
 /// A broken promise.

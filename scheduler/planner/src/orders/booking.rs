@@ -44,7 +44,7 @@ impl BookingRequest {
     #[doc(hidden)]
     pub fn balanced_command(&self, state: &State, pool: &Pool) -> Result<Command, Refusal> {
         let request = self.placement_request(AllowedMoves::of(&self.order));
-        self.command_for(View::of(state), pool, PlacementRequest { is_balanced: true, ..request })
+        self.command_for(View::of(state), pool, request.for_booking(true))
     }
 
     fn command_for(

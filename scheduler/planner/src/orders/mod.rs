@@ -15,5 +15,5 @@ pub use booking::BookingRequest;
 pub(crate) use booking::plan_booking;
 pub use proposal::Proposal;
 pub use quote::{Offers, Quoted};
-pub(crate) use quote::{fast_offers, offers, plain_offers};
+pub(crate) use quote::{fast_offers, offers, offers_after, plain_offers};
 pub use remake::remake;

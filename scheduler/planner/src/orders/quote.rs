@@ -3,7 +3,9 @@
 use super::booking::{BookingRequest, plan_booking};
 use crate::notes::{self, Note};
 use crate::pool::Pool;
-use crate::search::{self, AllowedMoves, Candidate, OPTIONS_MAX, PlacementOption, PlacementRequest};
+use crate::search::{
+    self, AllowedMoves, Candidate, FirstPass, OPTIONS_MAX, PlacementOption, PlacementRequest,
+};
 use crate::view::View;
 use millpool_alliance::{Caller, Objective, Order, Refusal, Terms};
 use std::sync::Arc;
@@ -30,6 +32,8 @@ pub struct Offers {
     pub notes: Vec<Note>,
     /// False if only the fast path was tried, and the full search may find more.
     pub(crate) is_final: bool,
+    /// What the full search need not repeat.
+    pub(crate) first_pass: Option<FirstPass>,
 }
 
 impl Offers {
@@ -50,7 +54,7 @@ impl Offers {
         ranked.sort_by_key(|option| (option.candidate.completes_at, option.price_fen()));
         let moves_work = ranked.iter().any(|option| !option.layout.moves.is_empty());
         let notes = moves_work.then(notes::moved_other_work).into_iter().collect();
-        Offers { now: state.now(), options: ranked, notes, is_final: true }
+        Offers { now: state.now(), options: ranked, notes, is_final: true, first_pass: None }
     }
 
     /// The released form, for offers without overtime.
@@ -141,7 +145,11 @@ fn of_one_lot(
         pool,
         &PlacementRequest { lists_options: true, ..PlacementRequest::new(order, &terms, allowed) },
     )?;
-    Ok(Offers { is_final: found.is_plain_enough, ..Offers::of(state, order, found.options) })
+    Ok(Offers {
+        is_final: found.is_plain_enough,
+        first_pass: found.first_pass,
+        ..Offers::of(state, order, found.options)
+    })
 }
 
 /// The options of the full search.
@@ -151,12 +159,23 @@ pub(crate) fn offers(
     order: &Order,
     allowed: AllowedMoves,
 ) -> Result<Offers, Refusal> {
+    offers_after(state, caller, order, allowed, None)
+}
+
+/// The same, going on from a first pass on that state if there is one.
+pub(crate) fn offers_after(
+    state: View<'_>,
+    caller: &Caller,
+    order: &Order,
+    allowed: AllowedMoves,
+    first_pass: Option<&FirstPass>,
+) -> Result<Offers, Refusal> {
     let wanted = BookingRequest::new(caller, Arc::new(order.clone()), Terms::default());
     let request = PlacementRequest { lists_options: true, ..wanted.placement_request(allowed) };
 
     let pool = Pool::new(state, state.now());
-    let planned = plan_booking(state, &pool, caller, &wanted, request).with_advice(state, &pool, &request);
-    let (options, notes) = planned.into_result()?;
+    let planned = plan_booking(state, &pool, caller, &wanted, PlacementRequest { first_pass, ..request });
+    let (options, notes) = planned.with_advice(state, &pool, &request).into_result()?;
 
     let mut offers = Offers::of(state, order, options);
     offers.notes.extend(notes);

@@ -25,10 +25,6 @@ pub(super) struct Built {
     calendar: Calendar,
 }
 
-/// One machine's calendars, the most recently used first.
-#[derive(Default)]
-pub(super) struct Recent(Mutex<Vec<Arc<Built>>>);
-
 /// The calendars of one source, each with the number of own steps before its cut; the oldest first.
 #[derive(Default)]
 pub(super) struct ByCut(Mutex<Vec<(usize, Arc<Built>)>>);
@@ -73,7 +69,7 @@ impl Pool {
     }
 
     fn recent_or_new(&self, m: usize, inputs: Inputs) -> Arc<Built> {
-        let mut recent = self.recent[m].0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut recent = self.recent[m].calendars();
         let built = match recent.iter().position(|built| built.inputs == inputs) {
             Some(at) => recent.remove(at),
             None => Arc::new(Built { calendar: self.calendar_of(&inputs), inputs }),

@@ -6,6 +6,7 @@
 
 mod agreements;
 mod calendars;
+mod copies;
 mod draft;
 mod jobs;
 mod notice;
@@ -16,6 +17,7 @@ mod own;
 mod own_work_tests;
 pub(crate) mod preference;
 pub(crate) mod reachable;
+mod recent;
 mod registry;
 pub(crate) mod remainder;
 pub(crate) mod reserve;
@@ -24,9 +26,11 @@ mod sharing_tests;
 mod source;
 mod supplies;
 
+pub(crate) use copies::PoolCopy;
 pub(crate) use draft::Draft;
 pub use jobs::{Freedom, Kept, booked_ahead_s, takes_work_from};
 pub(crate) use jobs::{available_from, new_work_from};
+pub(crate) use source::Source;
 
 use crate::view::View;
 use millpool_alliance::line::{Occupation, Station};
@@ -35,7 +39,6 @@ use millpool_alliance::window::floor_tick;
 use millpool_alliance::{BookingId, MachineId, Move, Order, PlantId, State, TICK_S};
 use millpool_solver as solver;
 use registry::Registry;
-use source::Source;
 use std::sync::Arc;
 
 /// The pool as the solver sees it, kept beside a state.
@@ -55,7 +58,7 @@ pub struct Pool {
     /// By machine: its calendar, and what that was built from.
     calendars: Vec<Option<Arc<calendars::Built>>>,
     /// By machine.
-    recent: Arc<[calendars::Recent]>,
+    recent: Arc<[recent::Recent]>,
     /// Own steps from this time on count at their latest places.
     cut: i64,
     /// The revisions of the policy and the plants that it was built from.
@@ -82,16 +85,17 @@ impl Pool {
         let from = floor_tick(from);
         let longest_trip = registry.shop.transport.iter().flatten().copied().max().unwrap_or(0);
         let epoch = from - longest_trip * TICK_S;
-        let stations = state.stations().values();
+        let recent = registry.recent(epoch);
+        let stations = state.stations().values().zip(recent.iter());
 
         let mut pool = Pool {
             epoch,
             from,
             shop: registry.shop.clone(),
             lines: solver::Lines::new(&registry.shop),
-            sources: stations.map(|station| Arc::new(Source::of(state, station, from))).collect(),
+            sources: stations.map(|(station, recent)| recent.source(state, station, from)).collect(),
             calendars: vec![None; state.stations().len()],
-            recent: registry.recent_calendars(epoch),
+            recent,
             registry,
             cut: state.own_cut(),
             revisions: revisions(state),
@@ -107,7 +111,7 @@ impl Pool {
 
     pub(crate) fn reload(&mut self, state: View<'_>, machine: &MachineId) {
         if let (Some(&m), Some(station)) = (self.registry.index.get(machine), state.stations().get(machine)) {
-            self.replace(m, Source::of(state, station, self.from));
+            self.set_source(m, self.recent[m].source(state, station, self.from));
         }
     }
 
@@ -135,7 +139,7 @@ impl Pool {
         let state = View::of(state);
         for (m, station) in state.stations().values().enumerate() {
             if !self.is_current(state, m, station) {
-                self.replace(m, Source::of(state, station, self.from));
+                self.set_source(m, self.recent[m].source(state, station, self.from));
             }
         }
     }
@@ -155,13 +159,18 @@ impl Pool {
     /// [`Pool::pretend`] by index.
     pub(crate) fn set_station(&mut self, m: usize, station: Arc<Station>) {
         if !Arc::ptr_eq(self.station(m), &station) {
-            let Source { own, calls, .. } = &*self.sources[m];
-            self.replace(m, Source::new(station, own.clone(), calls.clone(), self.from));
+            self.set_source(m, Arc::new(self.sources[m].with_station(station)));
         }
     }
 
-    fn replace(&mut self, m: usize, source: Source) {
-        let previous = std::mem::replace(&mut self.sources[m], Arc::new(source));
+    /// What the machine at `m` is made from.
+    pub(crate) fn source(&self, m: usize) -> &Arc<Source> {
+        &self.sources[m]
+    }
+
+    /// Replaces that by a source of the same machine, from this pool or a copy.
+    pub(crate) fn set_source(&mut self, m: usize, source: Arc<Source>) {
+        let previous = std::mem::replace(&mut self.sources[m], source);
         if Arc::ptr_eq(&previous.station, self.station(m)) {
             self.load_calendar(m);
         } else {
@@ -249,6 +258,18 @@ impl Pool {
     pub fn to_come(&self, index: usize) -> (&Station, &[Occupation]) {
         let station = self.station(index);
         (station, &station.line[station.line.len() - self.lines.on(index).len()..])
+    }
+
+    /// By machine: the bid price of a tick.
+    pub(crate) fn bid_prices(&self, state: View<'_>) -> Vec<solver::Fen> {
+        let mut by_machine = vec![0; self.sources.len()];
+
+        for price in state.bid_prices().into_iter().flat_map(|latest| &latest.prices) {
+            if let Some(m) = self.index(&price.machine) {
+                by_machine[m] = price.fen_per_hour * TICK_S / 3600;
+            }
+        }
+        by_machine
     }
 
     /// The index of a machine.

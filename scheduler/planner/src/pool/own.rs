@@ -63,7 +63,7 @@ impl Pool {
             return vec![search(self)];
         }
 
-        let mut pool = self.clone();
+        let mut pool = self.copy();
         let at_cut = |cut| {
             pool.cut_own_work(cut, &machines);
             search(&pool)
@@ -78,7 +78,7 @@ impl Pool {
             return search(self);
         }
 
-        let mut pool = self.clone();
+        let mut pool = self.copy();
         pool.cut_own_work(i64::MAX, &machines);
         search(&pool)
     }

@@ -1,7 +1,7 @@
 //! The part of a pool that follows from the machines, plants and policy. They rarely change, so
 //! pools share it.
 
-use super::calendars::Recent;
+use super::recent::Recent;
 use crate::view::View;
 use millpool_alliance::digest::Fold;
 use millpool_alliance::line::Station;
@@ -19,12 +19,19 @@ type Families = HashMap<String, usize, BuildHasherDefault<Fold>>;
 /// changeover into that family, seconds.
 type Capable = HashMap<(MachineClass, Option<usize>), Vec<(usize, i64)>, BuildHasherDefault<Fold>>;
 
-/// The last registry that was built. It is used again only for equal inputs, so it affects no result.
-static LAST: Mutex<Option<Arc<Registry>>> = Mutex::new(None);
+/// Most entries of [`KNOWN`].
+const KNOWN_MAX: usize = 4;
+
+/// The last registries, the newest last. One is used again only for equal inputs, so it affects no result.
+/// The applied and the speculative state have equal rows at different addresses, and so an entry each.
+static KNOWN: Mutex<Vec<(Inputs, Arc<Registry>)>> = Mutex::new(Vec::new());
 
 pub(super) struct Registry {
-    inputs: Inputs,
     pub(super) families: Families,
+    /// How many of them the machines list. They come first.
+    listed: usize,
+    /// The others, in order.
+    unlisted: Vec<String>,
     /// Without calendars and initial families.
     pub(super) shop: solver::Shop,
     /// Candidate machines by class and family.
@@ -39,11 +46,12 @@ pub(super) struct Registry {
     pub(super) assumed_power_w: Vec<u32>,
     pub(super) index: BTreeMap<MachineId, usize>,
     pub(super) plants: BTreeMap<PlantId, usize>,
-    /// The epoch of the last pool, and each machine's calendars in its ticks.
+    /// The epoch of the last pool, and what it has built for each machine.
     recent: Mutex<Option<(i64, Arc<[Recent]>)>>,
 }
 
 /// Everything that a registry depends on, besides its families.
+#[derive(PartialEq, Eq)]
 struct Inputs {
     policy: Policy,
     plants: Vec<Arc<Plant>>,
@@ -59,34 +67,48 @@ impl Inputs {
         }
     }
 
-    fn are_of(&self, state: View<'_>) -> bool {
-        self.policy == *state.policy()
-            && self.plants.iter().eq(state.plants().values())
-            && self.machines.iter().eq(state.stations().values().map(|station| &station.machine))
+    /// Whether they are the same rows in memory, which is quick to see.
+    fn are_shared_with(&self, state: View<'_>) -> bool {
+        let machines = state.stations().values().map(|station| Arc::as_ptr(&station.machine));
+
+        self.machines.iter().map(Arc::as_ptr).eq(machines)
+            && self.plants.iter().map(Arc::as_ptr).eq(state.plants().values().map(Arc::as_ptr))
+            && self.policy == *state.policy()
     }
 }
 
 impl Registry {
-    /// [`Registry::of`], unless the last one is the same.
+    /// [`Registry::of`], unless a recent one is the same.
     pub(super) fn shared(state: View<'_>) -> Arc<Registry> {
-        let lock = || LAST.lock().unwrap_or_else(PoisonError::into_inner);
-        let last = lock().clone();
-        if let Some(last) = last.filter(|last| last.is_of(state)) {
-            return last;
+        let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+        let same =
+            known.iter().rfind(|(inputs, it)| inputs.are_shared_with(state) && it.has_families_of(state));
+        if let Some((_, registry)) = same {
+            return registry.clone();
         }
 
-        let registry = Arc::new(Registry::of(state));
-        *lock() = Some(registry.clone());
+        let inputs = Inputs::of(state);
+        let equal = known.iter().rfind(|(other, it)| *other == inputs && it.has_families_of(state));
+        let registry = equal.map_or_else(|| Arc::new(Registry::of(state)), |(_, it)| it.clone());
+
+        if known.len() == KNOWN_MAX {
+            known.remove(0);
+        }
+        known.push((inputs, registry.clone()));
         registry
     }
 
     pub(super) fn of(state: View<'_>) -> Registry {
         let stations: Vec<Arc<Station>> = state.stations().values().cloned().collect();
-        let families = families(state);
+        let mut families = listed_families(state);
+        let listed = families.len();
+        let unlisted = unlisted_families(state, &families, listed);
+        families.extend(unlisted.iter().cloned().zip(listed..));
         let plants = state.plants().values().enumerate().map(|(i, p)| (p.id.clone(), i)).collect();
 
         Registry {
-            inputs: Inputs::of(state),
+            listed,
+            unlisted,
             shop: shop(state, &stations, &plants, &families),
             capable: capable(&stations, &families),
             working: working(&stations, |machine| &machine.materials),
@@ -100,12 +122,13 @@ impl Registry {
         }
     }
 
-    pub(super) fn is_of(&self, state: View<'_>) -> bool {
-        self.inputs.are_of(state) && self.families == families(state)
+    /// For a state with the same inputs.
+    fn has_families_of(&self, state: View<'_>) -> bool {
+        unlisted_families(state, &self.families, self.listed) == self.unlisted
     }
 
-    /// The calendars that other pools with this epoch have built.
-    pub(super) fn recent_calendars(&self, epoch: i64) -> Arc<[Recent]> {
+    /// What other pools with this epoch have built.
+    pub(super) fn recent(&self, epoch: i64) -> Arc<[Recent]> {
         let mut recent = self.recent.lock().unwrap_or_else(PoisonError::into_inner);
         let known = recent.take().filter(|(of, _)| *of == epoch);
         let empty = || (epoch, self.shop.machines.iter().map(|_| Recent::default()).collect());
@@ -115,20 +138,24 @@ impl Registry {
 }
 
 /// Work without a family has the first index, which is also that of any family that no machine has.
-fn families(state: View<'_>) -> Families {
+fn listed_families(state: View<'_>) -> Families {
     let mut families = Families::from_iter([(String::new(), 0)]);
-    for family in state.stations().values().flat_map(|station| known_families(station)) {
+    for family in state.stations().values().flat_map(|station| &station.machine.setup_families) {
         if !families.contains_key(family) {
-            families.insert(family.to_owned(), families.len());
+            families.insert(family.clone(), families.len());
         }
     }
     families
 }
 
-/// The families that a machine lists, and those of its current setup and schedule, which it may no longer list.
-fn known_families(station: &Station) -> impl Iterator<Item = &str> {
-    let may = station.machine.setup_families.iter().map(String::as_str);
-    may.chain(station.family.as_deref()).chain(station.line.iter().map(|o| &*o.family))
+/// The families of current setups and schedules that are not among the first `listed` ones.
+fn unlisted_families(state: View<'_>, families: &Families, listed: usize) -> Vec<String> {
+    let mut unlisted = BTreeSet::new();
+    for station in state.stations().values() {
+        let used = station.family.as_deref().into_iter().chain(station.line.iter().map(|o| &*o.family));
+        unlisted.extend(used.filter(|family| families.get(*family).is_none_or(|index| *index >= listed)));
+    }
+    unlisted.into_iter().map(str::to_owned).collect()
 }
 
 /// By class and family: the machines of that class that take the family, in order.

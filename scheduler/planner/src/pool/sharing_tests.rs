@@ -103,24 +103,23 @@ fn a_registry_is_used_again_only_if_it_gives_the_same_pool() {
 
     for seed in 0..8 {
         let mut run = Run::new(seed);
-        let mut registry = run.unshared_pool().registry;
+        let mut registry = Registry::shared(View::of(&run.alliance.state));
 
         for _ in 0..30 {
             run.change();
             let state = View::of(&run.alliance.state);
             let expected = run.unshared_pool();
-            assert_same(&Pool::new(state, run.alliance.now), &expected);
+            let pool = Pool::new(state, run.alliance.now);
+            assert_same(&pool, &expected);
 
-            if registry.is_of(state) {
-                assert_same(&Pool::with_registry(registry.clone(), state, run.alliance.now), &expected);
-                reused += 1;
-            } else {
-                registry = expected.registry;
-                rebuilt += 1;
-            }
+            let is_reused = Arc::ptr_eq(&registry, &pool.registry);
+            reused += usize::from(is_reused);
+            rebuilt += usize::from(!is_reused);
+            registry = pool.registry;
         }
     }
-    assert!(reused > 100 && rebuilt > 30, "{reused} {rebuilt}");
+    // Other tests' registries may displace these.
+    assert!(reused > 0 && rebuilt > 30, "{reused} {rebuilt}");
 }
 
 #[test]
@@ -134,7 +133,8 @@ fn copies_at_remembered_cuts_have_the_calendars_of_new_pools() {
 
         for _ in 0..40 {
             let cut = run.alliance.now + run.below(12) * HOUR;
-            let mut copy = pool.clone();
+            let mut copy = pool.copy();
+            assert_same(&copy, &pool);
             let mut expected = run.unshared_pool();
             copy.cut_own_work(cut, &[0, 1]);
 

@@ -3,14 +3,14 @@
 
 use super::calendars::ByCut;
 use crate::view::View;
-use millpool_alliance::Window;
 use millpool_alliance::line::{Occupation, Phase, Station};
 use millpool_alliance::own::Held;
 use millpool_alliance::window::ceil_tick;
-use std::sync::Arc;
+use millpool_alliance::{Window, Windows};
+use std::sync::{Arc, Mutex, PoisonError};
 
-pub(super) struct Source {
-    pub(super) station: Arc<Station>,
+pub(crate) struct Source {
+    pub(crate) station: Arc<Station>,
     /// Its plant's own steps.
     pub(super) own: Option<Arc<[Held]>>,
     /// The overtime that was bought.
@@ -19,7 +19,15 @@ pub(super) struct Source {
     started: usize,
     /// When those have ended, and planning has begun.
     pub(super) free_from: i64,
+    from: i64,
     pub(super) calendars: ByCut,
+    /// The last result of [`Source::with_overtime`].
+    opened: Mutex<Option<Opened>>,
+}
+
+struct Opened {
+    periods: Vec<Window>,
+    source: Arc<Source>,
 }
 
 impl Source {
@@ -41,7 +49,51 @@ impl Source {
         // Work in progress may end within a minute, but new work starts on a whole one.
         let free_from = station.line[..started].iter().map(|o| ceil_tick(o.end)).fold(from, i64::max);
 
-        Source { station, own, calls, started, free_from, calendars: ByCut::default() }
+        Source {
+            station,
+            own,
+            calls,
+            started,
+            free_from,
+            from,
+            calendars: ByCut::default(),
+            opened: Mutex::default(),
+        }
+    }
+
+    /// The same machine with another schedule.
+    pub(crate) fn with_station(&self, station: Arc<Station>) -> Source {
+        Source::new(station, self.own.clone(), self.calls.clone(), self.from)
+    }
+
+    /// The same with these periods open, except those across which its work pauses.
+    pub(crate) fn with_overtime(self: &Arc<Self>, mut periods: Vec<Window>) -> Arc<Source> {
+        let line = &self.station.line;
+        periods.retain(|period| {
+            let ahead = &line[..line.partition_point(|work| work.start < period.end)];
+            ahead.last().is_none_or(|work| work.end <= period.start)
+        });
+        if periods.is_empty() {
+            return self.clone();
+        }
+
+        let mut last = self.opened.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(opened) = last.as_ref().filter(|opened| opened.periods == periods) {
+            return opened.source.clone();
+        }
+
+        let open = Windows::union(self.station.open.iter().chain(&periods).copied());
+        let source = Arc::new(self.with_station(Arc::new(Station { open, ..Station::clone(&self.station) })));
+        *last = Some(Opened { periods, source: source.clone() });
+        source
+    }
+
+    pub(super) fn has_inputs_of(&self, other: &Source) -> bool {
+        let own = |source: &Source| source.own.as_ref().map(|line| Arc::as_ptr(line).cast::<()>());
+
+        Arc::ptr_eq(&self.station, &other.station)
+            && own(self) == own(other)
+            && (&self.calls, self.from) == (&other.calls, other.from)
     }
 
     /// The occupations that the solver sees.

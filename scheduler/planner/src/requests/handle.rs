@@ -68,7 +68,7 @@ pub struct Handle {
     /// Its bookings are refused if this is booked already.
     unique: Option<Arc<OrderLine>>,
     /// Its bookings count waiting and load beside the price.
-    is_balanced: bool,
+    pub(super) is_balanced: bool,
 }
 
 impl Handle {

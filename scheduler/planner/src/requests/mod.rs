@@ -7,6 +7,7 @@ pub(crate) mod handle;
 mod in_flight;
 pub(crate) mod local_quotes;
 pub(crate) mod planner;
+pub(crate) mod pricing;
 pub(crate) mod queue;
 pub(crate) mod request;
 mod slow;

@@ -10,11 +10,12 @@ use crate::failure::Failure;
 use crate::notes;
 use crate::orders::{self, BookingRequest, Offers, Proposal, Quoted};
 use crate::pool::Pool;
-use crate::search::{AllowedMoves, PlacementRequest, Proposed, may_overcome, one_lot};
+use crate::search::{AllowedMoves, FirstPass, PlacementRequest, Proposed, may_overcome, one_lot};
 use crate::view::View;
 use millpool_alliance::arrange::{Layout, Lot};
 use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::overtime::Claim;
+use millpool_alliance::window::ceil_tick;
 use millpool_alliance::{Command, Order, Outcome, Reason, Refusal, State};
 use std::sync::Arc;
 
@@ -40,11 +41,16 @@ fn search_booking(
     caller: &Caller,
     wanted: &BookingRequest,
     quoted: &Proposed,
+    leaves_choice: bool,
 ) -> Result<Command, Refusal> {
     let state = View::of(state);
     let pool = Pool::new(state, state.now());
     let proposed = Some(quoted).filter(|quoted| quoted.is_for(&wanted.order));
-    let request = PlacementRequest { proposed, ..wanted.placement_request(AllowedMoves::of(&wanted.order)) };
+    let request = wanted.placement_request(AllowedMoves::of(&wanted.order));
+    let request = match proposed {
+        Some(_) => PlacementRequest { proposed, ..request },
+        None => request.for_booking(leaves_choice),
+    };
 
     let mut planned = orders::plan_booking(state, &pool, caller, wanted, request);
     if planned.options.is_err() {
@@ -54,6 +60,20 @@ fn search_booking(
 
     let best = planned.into_result()?.0.swap_remove(0);
     Ok(wanted.command(best.layout, best.claims))
+}
+
+/// The offers of the full search at `now`. A first pass from `earlier` in the same minute still holds.
+fn complete(
+    state: &State,
+    now: i64,
+    buyer: &Caller,
+    order: &Order,
+    earlier: Option<(i64, FirstPass)>,
+) -> Result<Offers, Refusal> {
+    let first_pass = earlier.filter(|(at, _)| ceil_tick(*at) == ceil_tick(now)).map(|(_, pass)| pass);
+    let later = View::of(state).as_of(now);
+
+    orders::offers_after(later.view(), buyer, order, AllowedMoves::of(order), first_pass.as_ref())
 }
 
 impl Handle {
@@ -118,7 +138,8 @@ impl Handle {
                 let buyer = caller.clone();
                 let wanted = wanted.clone();
                 let quoted = quoted.clone();
-                move || search_booking(&state, &buyer, &wanted, &quoted)
+                let leaves_choice = self.is_balanced;
+                move || search_booking(&state, &buyer, &wanted, &quoted, leaves_choice)
             };
 
             let command = match self.turns.run(Work::LongQuote, caller.clone(), search).await {
@@ -146,6 +167,7 @@ impl Handle {
     }
 
     /// The offers of the full search on the state that `state` gives, unless the `fast` ones are final.
+    /// If those are from [`Quotes::offers`](crate::Quotes::offers), it must give the state that they were found on.
     #[doc(hidden)]
     pub async fn complete_offers(
         &self,
@@ -158,29 +180,20 @@ impl Handle {
             return fast;
         }
 
-        let Ok(found) = self.search_offers(caller, order.clone(), AllowedMoves::of(order), state).await
-        else {
+        let earlier = fast.as_ref().ok().and_then(|offers| Some((offers.now, offers.first_pass.clone()?)));
+        let search = {
+            let buyer = caller.clone();
+            let order = order.clone();
+            let clock = self.clock;
+            move || complete(&state(), quoted_at(clock), &buyer, &order, earlier)
+        };
+
+        let Ok(found) = self.turns.run(Work::LongQuote, caller, search).await else {
             let mut offers = fast?;
             offers.notes.push(notes::search_limit());
             return Ok(offers);
         };
         Ok(found?)
-    }
-
-    async fn search_offers(
-        &self,
-        caller: Caller,
-        order: Order,
-        allowed: AllowedMoves,
-        state: impl FnOnce() -> State + Send + 'static,
-    ) -> Result<Result<Offers, Refusal>, Failure> {
-        let (buyer, clock) = (caller.clone(), self.clock);
-        let search = move || {
-            let later = View::of(&state()).as_of(quoted_at(clock));
-            orders::offers(later.view(), &buyer, &order, allowed)
-        };
-
-        self.turns.run(Work::LongQuote, caller, search).await
     }
 
     /// Improves on a `plain` quote that is late or refused, by a search on the state that `state` gives.
@@ -197,7 +210,17 @@ impl Handle {
             return plain;
         }
 
-        match self.search_offers(caller, order.clone(), AllowedMoves::in_regular_time(order), state).await {
+        let search = {
+            let buyer = caller.clone();
+            let order = order.clone();
+            let clock = self.clock;
+            move || {
+                let later = View::of(&state()).as_of(quoted_at(clock));
+                orders::offers(later.view(), &buyer, &order, AllowedMoves::in_regular_time(&order))
+            }
+        };
+
+        match self.turns.run(Work::LongQuote, caller, search).await {
             Ok(offers) => Ok(offers?.into_quoted()),
             Err(_) => plain,
         }

@@ -6,7 +6,7 @@ use crate::orders::{self, Offers};
 use crate::pool::Pool;
 use crate::pool::reachable::{check_untouched, takes};
 use crate::repair;
-use crate::search::{self, AllowedMoves, PlacementRequest, one_lot};
+use crate::search::{self, AllowedMoves, one_lot};
 use crate::view::View;
 use millpool_alliance::arrange::{Change, Layout};
 use millpool_alliance::command::{Event, Happening};
@@ -325,10 +325,7 @@ impl SpeculativeState {
         within("hold_s", wanted.hold_s, 0, HOLD_MAX_S)?;
 
         let confirmed = self.state.as_of(confirmed_at);
-        let request = PlacementRequest {
-            is_balanced: write.is_balanced,
-            ..wanted.placement_request(AllowedMoves::QUICK)
-        };
+        let request = wanted.placement_request(AllowedMoves::QUICK).for_booking(write.is_balanced);
         let found = match write.on_time_only {
             true => search::fast_path(View::of(&confirmed), self.pool(), &request)?
                 .ok_or_else(needs_full_search)?,

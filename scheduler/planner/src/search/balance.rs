@@ -1,22 +1,22 @@
-//! Waiting and load have a price, so that work does not queue for days on the cheapest machines.
+//! A booking is placed with the plan in mind: by its real changeovers, its wait, and the bid prices
+//! of its machine time. So work does not queue for days on the cheapest machines, whose hours are
+//! kept for the orders that gain most from them.
 //!
-//! A queue there leaves no room for the plant's own orders, which arrive at short notice. So a buyer
-//! who names no objective may pay more than the lowest price, if that gets the work done
-//! clearly sooner, on machines with less to do, or with fewer sub-lots and moves.
+//! That stays within a premium above the buyer's cheapest option. A buyer who asks for the lowest
+//! price pays none.
 
 use super::option::PlacementOption;
 use super::request::{Context, PlacedLot};
-use crate::cost::prices::{EJECTION_FEN, SUB_LOT_FEN};
-use crate::cost::{load_fen, wait_fen};
+use crate::cost::prices::{BID_RAMP_S, EJECTION_FEN, SUB_LOT_FEN};
+use crate::cost::{machine_time_fen, wait_fen, wait_fen_per_tick};
 use crate::pool::{Pool, reserve};
 use crate::view::View;
-use millpool_alliance::{MachineId, Window};
-use millpool_solver::{self as solver, Job, Placement};
+use millpool_alliance::line::Station;
+use millpool_alliance::{MachineId, TICK_S, Window};
+use millpool_solver::{self as solver, Job, Placement, TimePrices};
 
-/// The most that the buyer pays above the price of its own best option.
-const PREMIUM_MAX_PERCENT: i64 = 50;
 /// Most placements that get a forecast.
-const FORECASTS_MAX: usize = 6;
+const FORECASTS_MAX: usize = 12;
 
 /// Whether an option's machines have other work. Otherwise there is no queue to avoid.
 pub(super) fn meets_a_queue(state: View<'_>, option: &PlacementOption) -> bool {
@@ -30,28 +30,40 @@ pub(super) fn is_better(context: Context<'_>, option: &PlacementOption, cheapest
 
 fn is_affordable(context: Context<'_>, option: &PlacementOption, cheapest: &PlacementOption) -> bool {
     context.rank(option).is_as_safe_as(&context.rank(cheapest))
-        && option.price_fen() <= cheapest.price_fen() + premium_max_fen(cheapest)
-        && buyer_fen(context, option) <= buyer_fen(context, cheapest) + premium_max_fen(cheapest)
+        && option.price_fen() <= cheapest.price_fen() + premium_max_fen(context, cheapest)
+        && buyer_fen(context, option) <= buyer_fen(context, cheapest) + premium_max_fen(context, cheapest)
 }
 
-fn premium_max_fen(cheapest: &PlacementOption) -> i64 {
-    cheapest.price_fen() * PREMIUM_MAX_PERCENT / 100
+fn premium_max_fen(context: Context<'_>, cheapest: &PlacementOption) -> i64 {
+    cheapest.price_fen() * context.request.premium_percent.unwrap_or(0) / 100
 }
 
-/// The best option in free time that ends no later than the `cheapest`. It delays no own work.
+/// The best option in free time that is on time, or no later than the `cheapest`. It delays no own work.
 pub(super) fn in_free_time(context: Context<'_>, cheapest: &PlacementOption) -> Option<PlacementOption> {
     let Context { state, pool, request } = context;
+    let by = cheapest.candidate.completes_at.max(request.planned_by(state));
+    let job = pool.order_job(state, request.order, request.terms).ok()?;
+
+    // The solver counts the wait as tardiness from now on.
     let job = Job {
-        budget: Some(cheapest.price_fen() + premium_max_fen(cheapest)),
-        deadline: Some(pool.work_by(request.order, cheapest.candidate.completes_at)),
-        ..pool.order_job(state, request.order, request.terms).ok()?
+        budget: Some(cheapest.price_fen() + premium_max_fen(context, cheapest)),
+        deadline: Some(pool.work_by(request.order, by)),
+        due: pool.tick(state.now()),
+        tardiness_weight: wait_fen_per_tick(),
+        ..job
     };
 
+    let fen_per_tick = pool.bid_prices(state);
+    let prices = TimePrices { fen_per_tick: &fen_per_tick, free_until: job.due, ramp: BID_RAMP_S / TICK_S };
+    let limit_fen = pool_fen(context, cheapest);
     let search = |pool: &Pool| {
-        pool.with_notice(state, &job, |job| solver::place_options(&pool.shop, &pool.lines, job))
+        pool.with_notice(state, &job, |job| {
+            solver::place_priced(&pool.shop, &pool.lines, job, prices, limit_fen)
+        })
     };
+
     let mut placements = pool.around_own_work(request.order, search);
-    placements.sort_by_cached_key(|placement| placement_fen(context, placement));
+    placements.sort_by_key(|placement| placement.cost);
 
     let mut options =
         placements.iter().take(FORECASTS_MAX).filter_map(|placement| option_of(context, placement));
@@ -67,14 +79,6 @@ fn option_of(context: Context<'_>, placement: &Placement) -> Option<PlacementOpt
     context.option(context.state, &[lot], Vec::new())
 }
 
-fn placement_fen(Context { state, pool, .. }: Context<'_>, placement: &Placement) -> i64 {
-    let places = reserve::places(pool, &placement.steps);
-    let load =
-        places.iter().map(|place| load_fen(state, &place.machine, Window::new(place.start, place.end)));
-
-    placement.charge + wait_fen(state, pool.second(placement.completion)) + load.sum::<i64>()
-}
-
 fn buyer_fen(Context { state, request, .. }: Context<'_>, option: &PlacementOption) -> i64 {
     option.price_fen() + request.tardiness_fen(state, option)
 }
@@ -82,15 +86,35 @@ fn buyer_fen(Context { state, request, .. }: Context<'_>, option: &PlacementOpti
 /// What an option counts for its buyer and for everybody else.
 pub(super) fn pool_fen(context: Context<'_>, option: &PlacementOption) -> i64 {
     let PlacementOption { candidate, layout, .. } = option;
-    let places = candidate.seats.iter().zip(&candidate.ends);
-    let load =
-        places.map(|((machine, start), end)| load_fen(context.state, machine, Window::new(*start, *end)));
+    let places_fen: i64 = (0..candidate.seats.len()).map(|k| place_fen(context, option, k)).sum();
 
-    let queue_fen = wait_fen(context.state, candidate.completes_at) + load.sum::<i64>();
     let further_lots = layout.lots.len() as i64 - 1;
     let disturbance_fen = further_lots * SUB_LOT_FEN + layout.moves.len() as i64 * EJECTION_FEN;
 
-    buyer_fen(context, option) + queue_fen + disturbance_fen
+    buyer_fen(context, option)
+        + wait_fen(context.state, candidate.completes_at)
+        + places_fen
+        + disturbance_fen
+}
+
+/// What an option's place with some index counts beyond its price, which has the longest changeover.
+fn place_fen(Context { state, request, .. }: Context<'_>, option: &PlacementOption, k: usize) -> i64 {
+    let (machine, start) = &option.candidate.seats[k];
+    let Some(station) = state.stations().get(machine) else { return 0 };
+    let place = Window::new(*start, option.candidate.ends[k]);
+
+    let route = &request.order.route;
+    let family = &route[k % route.len()].setup_family;
+    let real_s = option.candidate.changeovers_s[k] + follower_changeover_s(station, family, place);
+    let added_s = real_s - station.machine.longest_changeover_s(family);
+
+    added_s * station.machine.setup_rate_fen_per_hour / 3600 + machine_time_fen(state, machine, place)
+}
+
+/// What work of a family at a place adds to the changeover of the work behind it.
+fn follower_changeover_s(station: &Station, family: &str, place: Window) -> i64 {
+    let follower = station.line.get(station.line.partition_point(|work| work.start < place.end));
+    follower.map_or(0, |work| station.machine.changeover_s(Some(family), &work.family) - work.changeover_s)
 }
 
 fn has_open_work(state: View<'_>, machine: &MachineId) -> bool {

@@ -69,9 +69,9 @@ impl<'a> Movable<'a> {
     fn lot_of(&self, pool: &Pool, m: usize, work: &Occupation) -> Option<&'a Arc<Booking>> {
         let (id, _) = work.operation().filter(|(id, _)| !self.pinned.contains(id))?;
         let lot = self.state.bookings().get(&id)?;
-        let slack_s = lot.work_due() - lot.steps.last()?.place.as_ref()?.end;
+        let end = lot.steps.last()?.place.as_ref()?.end;
 
-        let may_move = Some(slack_s) >= self.slack_min_s
+        let may_move = self.slack_min_s.is_none_or(|least_s| lot.work_due() - end >= least_s)
             && !lot.order.is_slot()
             && lot.steps.iter().all(|step| step.place.is_some())
             && !pool.is_in_overtime(m, work.window());

@@ -9,7 +9,7 @@ use super::memo::Memo;
 use super::option::PlacementOption;
 use super::request::Context;
 use super::trial_pool::{Attempt, TrialPool};
-use crate::pool::Pool;
+use crate::pool::{PoolCopy, Source};
 use millpool_alliance::line::{Occupation, Station};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ const WASTED_MAX: usize = 100;
 pub(super) struct Ejector<'a> {
     context: Context<'a>,
     /// The pool in which other work moves.
-    pool: Pool,
+    pool: PoolCopy,
     movable: Movable<'a>,
     /// Index in [`SLACKS_H`].
     level: usize,
@@ -42,8 +42,10 @@ impl<'a> Ejector<'a> {
         }
 
         let ejector =
-            Ejector { context, pool: context.pool.clone(), movable, level: 0, failures: 0, wasted: 0 };
-        ejector.clear(trial, |_| true);
+            Ejector { context, pool: context.pool.copy(), movable, level: 0, failures: 0, wasted: 0 };
+        for m in trial.machines.clone() {
+            trial.set_schedule(m, memo.cleared(m, || ejector.cleared(m)));
+        }
         Some(ejector)
     }
 
@@ -92,17 +94,27 @@ impl<'a> Ejector<'a> {
     }
 
     fn clear(&self, trial: &mut TrialPool<'_>, is_changed: impl Fn(&usize) -> bool) {
+        for m in trial.machines.clone().into_iter().filter(is_changed) {
+            trial.set_schedule(m, self.cleared(m));
+        }
+    }
+
+    /// A machine without its movable work.
+    fn cleared(&self, m: usize) -> Arc<Source> {
         let Context { state, pool, .. } = self.context;
 
-        for m in trial.machines.clone().into_iter().filter(is_changed) {
-            let mut station = Station::clone(pool.station(m));
-            // From the last on, so that no changeover stays behind for work that goes too.
-            for (id, operation) in self.movable.on(pool, m).rev().filter_map(Occupation::operation) {
-                station.vacate(&id, operation);
-            }
-            station.prune(state.now());
-            station.recompute();
-            trial.set_schedule(m, Arc::new(station));
+        // From the last on, so that no changeover stays behind for work that goes too.
+        let mut movable = self.movable.on(pool, m).rev().filter_map(Occupation::operation).peekable();
+        if movable.peek().is_none() {
+            return pool.source(m).clone();
         }
+
+        let mut station = Station::clone(pool.station(m));
+        for (id, operation) in movable {
+            station.vacate(&id, operation);
+        }
+        station.prune(state.now());
+        station.recompute();
+        Arc::new(pool.source(m).with_station(Arc::new(station)))
     }
 }

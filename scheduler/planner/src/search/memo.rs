@@ -1,18 +1,21 @@
 //! What the tracks of one search would otherwise compute many times for the work that they move.
 
 use crate::pool::remainder::movable_from;
-use crate::pool::{Pool, reserve};
+use crate::pool::{Pool, Source, reserve};
 use crate::view::View;
 use millpool_alliance::{Booking, BookingId};
 use millpool_solver::Job;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 #[derive(Default)]
 pub(super) struct Memo {
     /// By lot and first operation.
     jobs: RefCell<BTreeMap<(BookingId, usize), Option<Job>>>,
     confidences_bp: RefCell<BTreeMap<BookingId, u32>>,
+    /// By machine.
+    cleared: RefCell<BTreeMap<usize, Arc<Source>>>,
 }
 
 impl Memo {
@@ -23,6 +26,11 @@ impl Memo {
             .entry((lot.id, from))
             .or_insert_with(|| movable_from(state, pool, lot, from))
             .clone()
+    }
+
+    /// A machine without all of its movable work.
+    pub(super) fn cleared(&self, m: usize, clear: impl FnOnce() -> Arc<Source>) -> Arc<Source> {
+        self.cleared.borrow_mut().entry(m).or_insert_with(clear).clone()
     }
 
     /// The confidence in a lot's promise before anything moves.

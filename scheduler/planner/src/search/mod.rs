@@ -22,8 +22,8 @@ mod trial_pool;
 
 pub(crate) use front::all_options;
 pub use front::{OPTIONS_MAX, is_long};
-pub(crate) use option::one_lot;
 pub use option::{Candidate, PlacementOption};
+pub(crate) use option::{FirstPass, one_lot};
 pub(crate) use rank::is_on_time;
 pub use refusal::may_overcome;
 pub(crate) use request::{AllowedMoves, Displaced, PlacementRequest, Proposed, aim};
@@ -47,8 +47,10 @@ pub(crate) struct Found {
     pub(crate) is_plain_enough: bool,
     /// The search stopped at its limit, so a sooner option may exist.
     pub(crate) is_cut_short: bool,
-    /// The first option is preferred to the cheapest, which follows it, for less waiting and load.
+    /// The first option is preferred to the cheapest, which follows it, because it is better for the plan.
     pub(crate) has_balanced: bool,
+    /// Set if it is ordinary, but moves or sub-lots may be faster.
+    pub(crate) first_pass: Option<FirstPass>,
 }
 
 impl Found {
@@ -61,6 +63,11 @@ impl Found {
 pub(crate) fn plan(state: View<'_>, pool: &Pool, request: &PlacementRequest<'_>) -> Result<Found, Refusal> {
     let request = request.within_lead_time(state);
     let mut search = Search::new(state, pool, &request);
+
+    if let Some(first_pass) = request.first_pass {
+        search.resume(first_pass);
+        return search.finish();
+    }
 
     search.place_as_one_lot()?;
     if search.is_ordinary {
@@ -159,6 +166,14 @@ impl<'a> Search<'a> {
         self.is_ordinary = self.options.iter().any(|option| self.context.rank(option).is_on_time());
         self.may_be_faster = self.is_ordinary && plain::may_be_faster(self.context, &self.options);
         Ok(())
+    }
+
+    fn resume(&mut self, FirstPass(options): &FirstPass) {
+        self.options.clone_from(options);
+        self.is_ordinary = true;
+        self.may_be_faster = true;
+
+        self.seek_fastest();
     }
 
     fn has_overtime(&self) -> bool {
@@ -275,12 +290,12 @@ impl<'a> Search<'a> {
         admitted
     }
 
-    /// What an order without an objective gets in place of the first of the `admitted` options. A
+    /// What a booking gets in place of the first of the `admitted` options. A
     /// repeat order stays with the plants that it prefers.
     fn balanced(&self, admitted: &[PlacementOption]) -> Option<PlacementOption> {
         let context @ Context { state, request, .. } = self.context;
         let cheapest = admitted.first()?;
-        let leaves_choice = request.is_balanced && request.order.preferred_plants().is_empty();
+        let leaves_choice = request.premium_percent.is_some() && request.order.preferred_plants().is_empty();
         if !leaves_choice || !balance::meets_a_queue(state, cheapest) {
             return None;
         }
@@ -296,6 +311,10 @@ impl<'a> Search<'a> {
     }
 
     fn finish(mut self) -> Result<Found, Refusal> {
+        let allowed = self.context.request.allowed;
+        let may_go_on = self.may_be_faster && allowed.overtime && !allowed.moves && allowed.lots_max == 1;
+        let first_pass = may_go_on.then(|| FirstPass(self.options.clone()));
+
         let mut options = self.admitted();
         let Some(best) = options.first() else {
             return Err(refusal::explain(self.context, &self.options, self.is_cut_short));
@@ -307,6 +326,6 @@ impl<'a> Search<'a> {
         options.splice(..0, balanced);
 
         let is_plain_enough = self.is_ordinary && !self.may_be_faster;
-        Ok(Found { options, is_plain_enough, is_cut_short, has_balanced })
+        Ok(Found { options, is_plain_enough, is_cut_short, has_balanced, first_pass })
     }
 }

@@ -110,6 +110,11 @@ impl PlacementOption {
     }
 }
 
+/// All options that were found for an ordinary order as one lot. A search on the same state that may
+/// also move and split work goes on from them.
+#[derive(Clone)]
+pub(crate) struct FirstPass(pub(super) Vec<PlacementOption>);
+
 /// How much sooner each further lot of an order must make it, seconds.
 pub(super) fn lot_handicap_s(state: View<'_>, order: &Order) -> i64 {
     let setups_s: i64 = order.route.iter().map(|operation| operation.setup_s).sum();

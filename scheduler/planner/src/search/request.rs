@@ -1,6 +1,6 @@
 //! What a caller asks of the search.
 
-use super::option::{Candidate, PlacementOption};
+use super::option::{Candidate, FirstPass, PlacementOption};
 use crate::pool::Pool;
 use crate::view::View;
 use millpool_alliance::arrange::{Layout, Lot};
@@ -11,6 +11,9 @@ use millpool_alliance::window::LATEST;
 use millpool_alliance::{Booking, BookingId, MachineId, Move, Objective, Order, Place, Terms};
 use millpool_solver::{Aim, Job};
 use std::sync::Arc;
+
+/// The most that a buyer who names no objective pays above its cheapest option.
+const PREMIUM_MAX_PERCENT: i64 = 50;
 
 /// Work that needs time, with what is agreed for it and what may be used.
 #[derive(Clone, Copy)]
@@ -26,10 +29,12 @@ pub(crate) struct PlacementRequest<'a> {
     pub(crate) staying: Option<BookingId>,
     /// Places that were quoted, and may need other work to move.
     pub(crate) proposed: Option<&'a Proposed>,
+    /// What a search for one lot has found for the same request and state.
+    pub(crate) first_pass: Option<&'a FirstPass>,
     /// The caller also wants the best options for the other objectives.
     pub(crate) lists_options: bool,
-    /// The buyer has named no objective, so waiting and load count beside the price.
-    pub(crate) is_balanced: bool,
+    /// If set, the place that is best for the plan is taken, at most this much above the lowest price.
+    pub(crate) premium_percent: Option<i64>,
     /// Has the last word on any option but a plain one.
     pub(crate) is_valid: &'a dyn Fn(&PlacementOption) -> bool,
 }
@@ -114,10 +119,19 @@ impl<'a> PlacementRequest<'a> {
             displaced: None,
             staying: None,
             proposed: None,
+            first_pass: None,
             lists_options: false,
-            is_balanced: false,
+            premium_percent: None,
             is_valid: &|_| true,
         }
+    }
+
+    /// The same as a booking. Only a buyer who `leaves_choice` of the objective may pay a premium.
+    pub(crate) fn for_booking(self, leaves_choice: bool) -> Self {
+        let percent = if leaves_choice { PREMIUM_MAX_PERCENT } else { 0 };
+        let wants_low_price = self.terms.objective == Objective::Cheapest;
+
+        PlacementRequest { premium_percent: wants_low_price.then_some(percent), ..self }
     }
 
     /// Nothing is gained by finishing before a plant's stated lead time ends, so nothing is paid for it.

@@ -3,12 +3,12 @@
 
 use super::option::PlacementOption;
 use super::request::{Context, PlacedLot};
-use crate::pool::{Pool, reserve};
+use crate::pool::{Pool, PoolCopy, Source, reserve};
 use crate::view::View;
 use millpool_alliance::arrange::Lot;
 use millpool_alliance::line::{Occupation, Station};
 use millpool_alliance::overtime::{CLAIMS_MAX, Claim};
-use millpool_alliance::{BookingId, Move, Place, Terms, Window, Windows, eligibility};
+use millpool_alliance::{BookingId, Move, Place, Terms, Window, eligibility};
 use millpool_solver::{self as solver, Aim, Job, Placement};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -82,17 +82,17 @@ impl Outline {
 
 pub(super) struct TrialPool<'a> {
     context: Context<'a>,
-    pool: Pool,
+    pool: PoolCopy,
     /// The machines that can do any of the work.
     pub(super) machines: Vec<usize>,
     /// By machine: the overtime on offer.
     offered: BTreeMap<usize, Vec<Window>>,
     /// By machine: its schedule, before overtime is opened.
-    schedules: BTreeMap<usize, Arc<Station>>,
+    schedules: BTreeMap<usize, Arc<Source>>,
     /// By number of pieces.
     jobs: BTreeMap<i64, Option<Job>>,
     /// By machine: what to restore after the present attempt.
-    undo: BTreeMap<usize, Arc<Station>>,
+    undo: BTreeMap<usize, Arc<Source>>,
 }
 
 impl<'a> TrialPool<'a> {
@@ -115,22 +115,24 @@ impl<'a> TrialPool<'a> {
 
         let mut trial = TrialPool {
             context,
-            pool: pool.clone(),
+            pool: pool.copy(),
             machines: machines.clone(),
             offered,
             schedules: BTreeMap::new(),
             jobs: BTreeMap::new(),
             undo: BTreeMap::new(),
         };
-        machines.into_iter().for_each(|m| trial.set_schedule(m, pool.station(m).clone()));
+        machines.into_iter().for_each(|m| trial.set_schedule(m, pool.source(m).clone()));
         Some(trial)
     }
 
     /// Replaces a machine's schedule for all later attempts.
-    pub(super) fn set_schedule(&mut self, m: usize, station: Arc<Station>) {
-        let opened = with_overtime(&station, self.overtime_on(m, None));
-        self.pool.set_station(m, opened);
-        self.schedules.insert(m, station);
+    pub(super) fn set_schedule(&mut self, m: usize, schedule: Arc<Source>) {
+        let opened = schedule.with_overtime(self.overtime_on(m, None));
+        if !Arc::ptr_eq(self.pool.source(m), &opened) {
+            self.pool.set_source(m, opened);
+        }
+        self.schedules.insert(m, schedule);
     }
 
     /// The whole periods on offer that these claims are in.
@@ -201,8 +203,8 @@ impl<'a> TrialPool<'a> {
         let pinned: BTreeSet<usize> =
             assignments.filter_map(|(machine, _)| self.pool.index(machine)).collect();
         for m in pinned {
-            let schedule = other.map(|other| other.station(m)).or(self.schedules.get(&m))?;
-            self.edit(m, with_overtime(schedule, self.overtime_on(m, pins)));
+            let schedule = other.map(|other| other.source(m)).or(self.schedules.get(&m))?;
+            self.edit(m, schedule.with_overtime(self.overtime_on(m, pins)));
         }
 
         let mut lots = Vec::new();
@@ -280,18 +282,18 @@ impl<'a> TrialPool<'a> {
 
         for (m, mut station) in edited {
             station.recompute();
-            self.edit(m, Arc::new(station));
+            self.edit(m, Arc::new(self.pool.source(m).with_station(Arc::new(station))));
         }
     }
 
-    fn edit(&mut self, m: usize, station: Arc<Station>) {
-        self.undo.entry(m).or_insert_with(|| self.pool.station(m).clone());
-        self.pool.set_station(m, station);
+    fn edit(&mut self, m: usize, source: Arc<Source>) {
+        self.undo.entry(m).or_insert_with(|| self.pool.source(m).clone());
+        self.pool.set_source(m, source);
     }
 
     fn restore(&mut self) {
-        for (m, station) in std::mem::take(&mut self.undo) {
-            self.pool.set_station(m, station);
+        for (m, source) in std::mem::take(&mut self.undo) {
+            self.pool.set_source(m, source);
         }
     }
 
@@ -359,18 +361,4 @@ fn eligible(Context { pool, request, .. }: Context<'_>) -> Vec<usize> {
     };
 
     (0..pool.shop.machines.len()).filter(can_work).collect()
-}
-
-/// A schedule with these periods open, except those across which its work pauses.
-fn with_overtime(station: &Arc<Station>, mut periods: Vec<Window>) -> Arc<Station> {
-    periods.retain(|period| {
-        let ahead = &station.line[..station.line.partition_point(|work| work.start < period.end)];
-        ahead.last().is_none_or(|work| work.end <= period.start)
-    });
-    if periods.is_empty() {
-        return station.clone();
-    }
-
-    let open = Windows::union(station.open.iter().copied().chain(periods));
-    Arc::new(Station { open, ..Station::clone(station) })
 }

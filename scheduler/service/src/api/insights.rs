@@ -4,6 +4,7 @@
 //! the hours that members won and lost. Before format 17, plan history is in memory too.
 
 mod lending;
+mod savings;
 
 use super::plan::last_optimisation;
 use super::{Core, operator};
@@ -189,6 +190,7 @@ pub(super) async fn get(
     let state = core.applied();
     let earnings = lending::earnings(&state, core.clock.now_s());
     let own_orders = lending::own_punctuality(&state);
+    let savings = savings::on_finished_work(&state, core.clock.now_s());
 
     let kept = core.insights.lock();
     let (pending, mut sums) = (unreported(&kept.refused, &reported), BTreeMap::new());
@@ -213,6 +215,7 @@ pub(super) async fn get(
         refused,
         earnings,
         own_orders,
+        savings: Some(savings),
     })
 }
 

@@ -208,5 +208,61 @@ pub(super) async fn lost_hours(
     }
     let mut rows: Vec<_> = sums.into_values().collect();
     rows.sort_by_cached_key(|row| (row.member_id.clone(), Reverse(row.work_s)));
-    Ok(v1::GetLostHoursResponse { header: Some(core.header(view.revision)), since_s, rows })
+
+    let scarce_machines = scarce_machines(&state.as_of(core.clock.now_s()), member.as_ref());
+    Ok(v1::GetLostHoursResponse { header: Some(core.header(view.revision)), since_s, rows, scarce_machines })
+}
+
+/// The machines with a bid price, of one member or of all.
+fn scarce_machines(state: &State, member: Option<&MemberId>) -> Vec<v1::ScarceMachine> {
+    let mut machines = Vec::new();
+
+    for price in state.bid_prices().into_iter().flat_map(|latest| &latest.prices) {
+        let Some(machine) = state.stations().get(&price.machine).map(|it| &it.machine) else { continue };
+        let Some(plant) = state.plants().get(&machine.plant) else { continue };
+        if member.is_some_and(|id| *id != plant.member) {
+            continue;
+        }
+
+        machines.push(v1::ScarceMachine {
+            machine_id: machine.id.to_string(),
+            machine_name: machine.name.clone(),
+            plant_id: plant.id.to_string(),
+            plant_name: plant.name.clone(),
+            class_name: machine.class.name().to_owned(),
+            bid_fen_per_hour: price.fen_per_hour,
+        });
+    }
+
+    machines.sort_by_key(|machine| Reverse(machine.bid_fen_per_hour));
+    machines
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use millpool_alliance::Command;
+    use millpool_alliance::documents::Extension;
+    use millpool_alliance::learning::bid_prices::{BidPrice, BidPrices};
+    use millpool_alliance::registry::MachineClass::Mill;
+    use millpool_alliance::sample::*;
+
+    #[test]
+    fn a_member_sees_only_its_own_scarce_machines() {
+        let mut alliance = Alliance::mills(&["ours", "spare"]);
+        alliance.ok(operator(), Command::PutMember { member: member("yb"), expected_revision: 0 });
+        alliance.plant(plant("yb-1", "yb"));
+        alliance.lend(machine("theirs", "yb-1", Mill), &[(EIGHT, EIGHT + DAY)]);
+
+        let prices = [("ours", 600), ("theirs", 1200)]
+            .map(|(id, fen_per_hour)| BidPrice { machine: machine_id(id), fen_per_hour });
+        let prices = BidPrices { at: alliance.now, prices: prices.into() };
+        alliance.ok(operator(), Command::carrying(Extension::PutBidPrices(prices.into())));
+
+        let shown = |member: Option<&MemberId>| -> Vec<String> {
+            scarce_machines(&alliance.state, member).into_iter().map(|row| row.machine_id).collect()
+        };
+        assert_eq!(shown(None), ["theirs", "ours"]);
+        assert_eq!(shown(Some(&MemberId::trusted("ya"))), ["ours"]);
+    }
 }

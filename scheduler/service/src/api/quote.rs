@@ -55,7 +55,8 @@ async fn quote_unconfirmed(
         return quote_applied(core, caller, &order, &automatic).await;
     }
     let quoted = core.planner.plain_offers(caller.clone(), order.clone()).await;
-    let quoted = improved(core, caller.clone(), &order, &automatic, quoted).await;
+    let consensus = core.consensus.clone();
+    let quoted = improved(core, caller.clone(), &order, &automatic, quoted, move || consensus.state()).await;
     core.consensus.with_view(|view| quote_answer(core, &caller, &view.state.0, view.revision, &order, quoted))
 }
 
@@ -71,14 +72,21 @@ pub(super) async fn quote_here(
     quote_applied(&core, caller, &order, &automatic).await
 }
 
-/// A quote with what the slow path finds if it is late or refused, and with its notes.
-async fn improved(core: &Core, caller: Caller, order: &Order, automatic: &Automatic, fast: Found) -> Found {
-    let (consensus, clock) = (core.consensus.clone(), core.clock);
-    let newest = move || {
-        let view = consensus.state();
+/// A quote with what the slow path finds on a `view` if it is late or refused, and with its notes.
+async fn improved(
+    core: &Core,
+    caller: Caller,
+    order: &Order,
+    automatic: &Automatic,
+    fast: Found,
+    view: impl FnOnce() -> Arc<View<Replica>> + Send + 'static,
+) -> Found {
+    let clock = core.clock;
+    let searched = move || {
+        let view = view();
         view.state.0.seen_at(view.revision).as_of(clock.now_s())
     };
-    let mut quoted = core.planner.complete_offers(caller, order, fast, newest).await?;
+    let mut quoted = core.planner.complete_offers(caller, order, fast, searched).await?;
 
     let soonest = quoted.options.first().map(|option| &option.candidate);
     let earliest =
@@ -98,7 +106,10 @@ async fn search_applied(
     let consensus = core.consensus.clone();
     let quoted = core.quotes.offers(caller.clone(), move || consensus.state(), order.clone()).await;
     let (view, quoted) = quoted.map_err(status::failure)?;
-    Ok((view, improved(core, caller.clone(), order, automatic, quoted.map_err(Failure::Refused)).await))
+
+    let same = view.clone();
+    let fast = quoted.map_err(Failure::Refused);
+    Ok((view, improved(core, caller.clone(), order, automatic, fast, move || same).await))
 }
 
 async fn quote_applied(

@@ -26,6 +26,7 @@ oneof! {
         LendOvertime, ClaimOvertime, OvertimeTables, RiskTables,
         PutPrices, SupplyTables, SavePlant, MarkRead, ReminderTables, AgreementTables,
         CountedReport, ReportTables, Priced, FeedTables, IndicationTables, EnquiryMessage, AnswerTables,
+        PutBidPrices, BidPriceTables,
     }
 }
 

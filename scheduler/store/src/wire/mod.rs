@@ -14,6 +14,7 @@ pub mod agent;
 mod agreements;
 mod answer;
 mod arrange;
+mod bid_prices;
 pub mod booking;
 pub mod catalogue;
 pub mod command;

@@ -52,6 +52,7 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
         "Feature::LeadTimes",
         "from_format_20_a_plant_can_be_asked_about_a_route_that_it_can_do_in_part",
     ),
+    ("learning/bid_prices.rs", "put_bid_prices", "bid_prices_need_format_20"),
     // A recorded log has no actors, damaged plans or restores, and is too short to fill a quota.
     ("access/rules.rs", "note_issuer", "whoever_invites_an_agent_is_the_issuer_of_its_token"),
     ("replication/upgrade.rs", "Feature::OwnAssumedProgress", "an_upgrade_repairs_a_stored_overlap"),

@@ -382,6 +382,12 @@ impl Placer {
             return false;
         }
         (label.start, label.end) = (start, end);
+        if let Some(prices) = &query.time_prices {
+            let machine = label.machine as usize;
+            let duration = query.job.ops[k].mode_on(machine).map_or(0, |mode| mode.duration);
+            label.cost += prices.fen(machine, start, label.setup + duration);
+        }
+
         let over = query.job.budget.is_some_and(|budget| label.charge + self.ahead.charge > budget);
         if over || self.can_prune(query, end, label.cost) {
             return true;

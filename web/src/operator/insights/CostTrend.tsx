@@ -81,7 +81,7 @@ export function CostTrend({ points, since }: { points: Optimisation[]; since: st
       <Section
         title={gapTitle}
         hint={t(
-          'The share of the score that a perfect plan could save at most.',
+          'The most by which a perfect plan could lower the score.',
           '理论最优方案最多还能降低的评分比例。',
         )}
       >

@@ -1,8 +1,8 @@
-/** What the pool means for its plants and buyers, in five figures. */
+/** What the pool means for its plants and buyers, in six figures. */
 
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
-import type { OwnPunctuality, PlantEarnings } from '../../gen/millpool/v1/insight_pb';
+import type { FinishedSavings, OwnPunctuality, PlantEarnings } from '../../gen/millpool/v1/insight_pb';
 import type { PromiseCount } from '../../gen/millpool/v1/learning_pb';
 import type { MachineWeeks } from '../../gen/millpool/v1/own_work_pb';
 import { type Translate, useT } from '../../i18n';
@@ -93,6 +93,18 @@ function promisesKept(total: PromiseCount | undefined, t: Translate, format: For
   };
 }
 
+function saved(savings: FinishedSavings | undefined, t: Translate, format: Format): Figure {
+  const label = t('Billed below the promised price', '比承诺价少收');
+  if (!savings?.orders) return { label, value: '–' };
+
+  const share = format.percent(Number(savings.savedFen) / Number(savings.promisedFen));
+  return {
+    label,
+    value: `¥${format.number(Number(savings.savedFen) / 100)}`,
+    note: t(`${share}, on orders finished in 30 days`, `近 30 天完工订单，占 ${share}`),
+  };
+}
+
 export function Planned(): ReactNode {
   const t = useT();
   const format = useFormat();
@@ -122,10 +134,11 @@ export function Finished(): ReactNode {
   const t = useT();
   const format = useFormat();
   const history = usePromiseHistory();
+  const savings = saved(useInsights().data?.savings, t, format);
 
   return (
     <Section title={t('Finished', '实绩')}>
-      <Loaded query={history}>{({ total }) => <Figures figures={[promisesKept(total, t, format)]} />}</Loaded>
+      <Loaded query={history}>{({ total }) => <Figures figures={[promisesKept(total, t, format), savings]} />}</Loaded>
     </Section>
   );
 }

@@ -30,6 +30,8 @@ function Result({ status }: { status: ProofStatus }): ReactNode {
 
 function Parts({ title, hint, rows }: { title: string; hint: string; rows: PlanProof[] }): ReactNode {
   const [t, format, plantName] = [useT(), useFormat(), namer(usePlants().data)];
+  const score = (fen: bigint): string => format.number(Number(fen) / 100);
+
   return (
     <Section title={title} hint={hint}>
       {rows.length === 0 ? (
@@ -43,15 +45,15 @@ function Parts({ title, hint, rows }: { title: string; hint: string; rows: PlanP
             { title: t('Result', '结论'), cell: (row) => <Result status={row.status} /> },
             { title: t('Operations', '工序数'), isFigure: true, isExtra: true, cell: (row) => row.operations },
             {
-              title: t('Saving found', '已找到的节省'),
+              title: t('Score can fall by', '评分可降低'),
               isFigure: true,
               isExtra: true,
-              cell: (row) => format.money(row.savingFen),
+              cell: (row) => score(row.savingFen),
             },
             {
-              title: t('Saving at most', '最多可节省'),
+              title: t('At most by', '最多可降低'),
               isFigure: true,
-              cell: ({ savingMaxFen }) => (savingMaxFen === undefined ? '–' : format.money(savingMaxFen)),
+              cell: ({ savingMaxFen }) => (savingMaxFen === undefined ? '–' : score(savingMaxFen)),
             },
           ]}
         />

@@ -1,4 +1,4 @@
-//! A booking without an objective counts waiting and load.
+//! A booking counts waiting and real changeovers.
 
 use super::*;
 use crate::optimise::{Optimiser, Problem};
@@ -53,21 +53,6 @@ fn a_late_order_pays_for_time_at_the_policys_price() {
 }
 
 #[test]
-fn a_late_order_leaves_a_queue_only_for_the_limited_premium() {
-    // The cheap mill can start an hour after the free one, and has work on all other days.
-    for (yuan, machine) in [(120, "free"), (300, "cheap")] {
-        let mut alliance = beside_a_queue(0, yuan);
-        for (day, hours) in [(0, 1), (1, 8), (2, 8), (3, 8)] {
-            let order = Order { release: time(day, 8), ..strict(pieces(hours, time(day, 8 + hours))) };
-            alliance.try_book(order, &[("cheap", time(day, 8))]).unwrap();
-        }
-
-        let id = place_balanced(&mut alliance, &Order { machines_max: 1, ..pieces(4, time(0, 9)) });
-        assert_eq!(machine_of(&alliance, id), machine, "{yuan} CNY");
-    }
-}
-
-#[test]
 fn nobody_pays_more_in_an_empty_pool() {
     let mut alliance = plants();
     alliance.lend(rated("cheap", "ya-1", Mill, 100), &[(time(3, 8), time(3, 17))]);
@@ -75,6 +60,25 @@ fn nobody_pays_more_in_an_empty_pool() {
 
     let id = place_balanced(&mut alliance, &pieces(4, time(30, 17)));
     assert_eq!(machine_of(&alliance, id), "cheap");
+}
+
+#[test]
+fn the_lowest_price_waits_a_little_to_share_a_setup() {
+    // Both mills charge the same. The first is free but set up for other work, and a changeover costs 90 CNY.
+    for (busy_hours, machine) in [(4, "set-up"), (27, "free")] {
+        let mut alliance = mills(&["free", "set-up"]);
+        let other = Order { route: vec![hourly(Mill, "b")], ..pieces(1, time(30, 17)) };
+        alliance.book(other, &[("free", time(1, 8))]);
+        alliance.book(pieces(busy_hours, time(30, 17)), &[("set-up", time(1, 8))]);
+
+        let wanted = wanted(&Order { release: time(1, 9), ..pieces(2, time(30, 17)) }, Objective::Cheapest);
+        let request = wanted.placement_request(AllowedMoves::QUICK).for_booking(false);
+        let chosen =
+            crate::search::plan(View::of(&alliance.state), &pool(&alliance), &request).unwrap().best();
+
+        assert_eq!(chosen.candidate.seats[0].0.as_str(), machine);
+        assert_eq!(chosen.price_fen(), best(&alliance, &wanted.order).price_fen());
+    }
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 mod agreements;
 mod balance;
+mod bid_price_tests;
 mod changes;
 mod combinations;
 mod deliveries;
