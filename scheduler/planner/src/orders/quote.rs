@@ -173,7 +173,7 @@ pub(crate) fn offers_after(
     let wanted = BookingRequest::new(caller, Arc::new(order.clone()), Terms::default());
     let request = PlacementRequest { lists_options: true, ..wanted.placement_request(allowed) };
 
-    let pool = Pool::new(state, state.now());
+    let pool = Pool::for_search(state);
     let planned = plan_booking(state, &pool, caller, &wanted, PlacementRequest { first_pass, ..request });
     let (options, notes) = planned.with_advice(state, &pool, &request).into_result()?;
 

@@ -2,6 +2,9 @@
 //! So used copies are kept, and brought up to date on the machines that differ.
 
 use super::Pool;
+use super::registry::Registry;
+use crate::view::View;
+use millpool_alliance::window::floor_tick;
 use std::ops::{Deref, DerefMut};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -18,10 +21,19 @@ fn spares() -> MutexGuard<'static, Vec<Pool>> {
     SPARES.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
+fn take_spare(registry: &Arc<Registry>, from: i64) -> Option<Pool> {
+    let mut spares = spares();
+    let at = spares.iter().rposition(|spare| spare.from == from && Arc::ptr_eq(&spare.registry, registry))?;
+
+    Some(spares.remove(at))
+}
+
 impl Pool {
     /// An equal pool.
     pub(crate) fn copy(&self) -> PoolCopy {
-        let Some(mut spare) = self.take_spare() else { return PoolCopy(Some(self.clone())) };
+        let Some(mut spare) = take_spare(&self.registry, self.from) else {
+            return PoolCopy(Some(self.clone()));
+        };
 
         for m in 0..self.sources.len() {
             if !spare.has_machine_of(self, m) {
@@ -30,16 +42,21 @@ impl Pool {
         }
         spare.cut = self.cut;
         spare.recent.clone_from(&self.recent);
-        spare.revisions.clone_from(&self.revisions);
         PoolCopy(Some(spare))
     }
 
-    fn take_spare(&self) -> Option<Pool> {
-        let mut spares = spares();
-        let fits = |spare: &Pool| spare.from == self.from && Arc::ptr_eq(&spare.registry, &self.registry);
+    /// [`Pool::new`] as of the state's clock, for one search.
+    pub(crate) fn for_search(state: View<'_>) -> PoolCopy {
+        let registry = Registry::shared(state);
+        let Some(mut spare) = take_spare(&registry, floor_tick(state.now())) else {
+            return PoolCopy(Some(Pool::with_registry(registry, state, state.now())));
+        };
 
-        let at = spares.iter().rposition(fits)?;
-        Some(spares.remove(at))
+        spare.cut = state.own_cut();
+        for (m, station) in state.stations().values().enumerate() {
+            spare.set_source(m, spare.recent[m].source(state, station, spare.from));
+        }
+        PoolCopy(Some(spare))
     }
 
     fn has_machine_of(&self, other: &Pool, m: usize) -> bool {

@@ -4,6 +4,7 @@
 use super::recent::Recent;
 use crate::view::View;
 use millpool_alliance::digest::Fold;
+use millpool_alliance::family::Family;
 use millpool_alliance::line::Station;
 use millpool_alliance::registry::{Machine, MachineClass, Plant, Policy};
 use millpool_alliance::{MachineId, PlantId, TICK_S, price};
@@ -150,11 +151,19 @@ fn listed_families(state: View<'_>) -> Families {
 
 /// The families of current setups and schedules that are not among the first `listed` ones.
 fn unlisted_families(state: View<'_>, families: &Families, listed: usize) -> Vec<String> {
-    let mut unlisted = BTreeSet::new();
-    for station in state.stations().values() {
-        let used = station.family.as_deref().into_iter().chain(station.line.iter().map(|o| &*o.family));
-        unlisted.extend(used.filter(|family| families.get(*family).is_none_or(|index| *index >= listed)));
+    // Schedules repeat a few families, which are quick to compare.
+    let mut scheduled: Vec<Family> = Vec::new();
+    for work in state.stations().values().flat_map(|station| &station.line) {
+        if !scheduled.contains(&work.family) {
+            scheduled.push(work.family);
+        }
     }
+
+    let current = state.stations().values().filter_map(|station| station.family.as_deref());
+    let used = current.chain(scheduled.iter().map(|family| family.as_str()));
+    let unlisted: BTreeSet<&str> =
+        used.filter(|family| families.get(*family).is_none_or(|index| *index >= listed)).collect();
+
     unlisted.into_iter().map(str::to_owned).collect()
 }
 

@@ -111,6 +111,8 @@ fn a_registry_is_used_again_only_if_it_gives_the_same_pool() {
             let expected = run.unshared_pool();
             let pool = Pool::new(state, run.alliance.now);
             assert_same(&pool, &expected);
+            assert_same(&Pool::for_search(state), &expected);
+            pool.copy().hold_own_work(i64::MAX);
 
             let is_reused = Arc::ptr_eq(&registry, &pool.registry);
             reused += usize::from(is_reused);

@@ -44,7 +44,7 @@ fn search_booking(
     leaves_choice: bool,
 ) -> Result<Command, Refusal> {
     let state = View::of(state);
-    let pool = Pool::new(state, state.now());
+    let pool = Pool::for_search(state);
     let proposed = Some(quoted).filter(|quoted| quoted.is_for(&wanted.order));
     let request = wanted.placement_request(AllowedMoves::of(&wanted.order));
     let request = match proposed {
