@@ -26,7 +26,7 @@ test('each role sees what was learned from finished work', async ({ page }) => {
   await openAs(page, cluster, costlier, '/reports?tab=lost');
   await expect(page.getByRole('group', { name: 'Lost on price' })).toContainText('2 h');
   await expect(page.getByRole('main')).not.toContainText('嘉陵');
-  await expect(region(page, 'Hours that are wanted')).toContainText('No machine is short of hours');
+  await expect(region(page, 'Hours that are wanted')).toContainText('None is known to be short of hours');
 
   await openAs(page, cluster, OPERATOR, '/insights?tab=promises');
   await expect(page.getByRole('group', { name: 'Promises kept' })).toContainText('1 / 1');

@@ -172,13 +172,15 @@ fn scarce_machines(machines: &[v1::ScarceMachine], output: &mut Output) -> Resul
         return Ok(());
     }
 
-    let mut sheet = Sheet::new(&["MACHINE", "PLANT", "CLASS", ">AN HOUR MORE WOULD SAVE"]);
+    let mut sheet = Sheet::new(&["MACHINE", "PLANT", "CLASS", ">BID PRICE AN HOUR"]);
     for row in machines.iter().cloned() {
-        sheet.row([row.machine_id, row.plant_id, row.class_name, display::money(row.bid_fen_per_hour)]);
+        let price = Some(row.bid_fen_per_hour).filter(|fen| *fen > 0).map(display::money);
+        sheet.row([row.machine_id, row.plant_id, row.class_name, price.unwrap_or_default()]);
     }
+    sheet.drop_if_empty(&["BID PRICE AN HOUR"]);
 
     output.line("")?;
-    table("Machines whose hours are wanted. Nobody pays these amounts.", &sheet, output)
+    table("Machines that recent orders would have used for more hours than are lent", &sheet, output)
 }
 
 fn promises(found: &v1::GetPromiseHistoryResponse, output: &mut Output) -> Result<(), Failure> {

@@ -1,7 +1,7 @@
 //! Bid prices from recent demand: the orders of the last two weeks compete for the time that machines
 //! are lent in the next two, less the plants' own work.
 
-use crate::pool::Pool;
+use crate::pool::{Pool, available_from};
 use crate::view::View;
 use millpool_alliance::documents::Extension;
 use millpool_alliance::learning::bid_prices::{BidPrice, BidPrices};
@@ -48,7 +48,8 @@ pub fn update(state: &State) -> Option<Command> {
 
 fn compute(state: View<'_>) -> Result<Vec<BidPrice>, String> {
     let first_at = state.bookings().first().map_or(state.now(), |(_, lot)| lot.created_at);
-    let history_s = PERIOD_S.min(state.now() - first_at);
+    let kept_s = Some(state.policy().history_keep_s).filter(|kept_s| *kept_s > 0).unwrap_or(PERIOD_S);
+    let history_s = PERIOD_S.min(kept_s).min(state.now() - first_at);
     if history_s < HISTORY_MIN_S {
         return Ok(Vec::new());
     }
@@ -93,8 +94,10 @@ fn job_of(state: View<'_>, pool: &Pool, lot: &Booking) -> Option<Job> {
     job.ops.iter().all(|op| !op.modes.is_empty()).then_some(job)
 }
 
+/// A machine's lent time in the next period, once it is repaired and its plant is online.
 fn lent_s(state: View<'_>, station: &Station) -> i64 {
-    station.open.work_between(state.now(), state.now() + PERIOD_S)
+    let until = state.now() + PERIOD_S;
+    station.open.work_between(available_from(state, station).clamp(state.now(), until), until)
 }
 
 /// A machine's time for pool work in a period as long as the history. Own work arrives at short

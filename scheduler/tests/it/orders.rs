@@ -172,7 +172,8 @@ async fn real_routes_have_their_dates_and_prices() {
     let forged = v1::Order { release_s: shop.day + 3 * DAY, wait_before_s: 10 * 3600, ..shop.lot(5, 9) };
     assert_eq!(shop.soonest(forged).await, 3 * DAY + 11 * HOUR);
 
-    let overdue = shop.book(booking(shop.lot(5, -7))).await.unwrap();
+    let terms = Some(v1::Terms { objective: v1::Objective::Cheapest.into(), ..Default::default() });
+    let overdue = shop.book(v1::BookRequest { terms, ..booking(shop.lot(5, -7)) }).await.unwrap();
     assert_eq!(codes(&overdue.notes), ["LATE"]);
     let overdue = overdue.booking.unwrap();
     assert_eq!(overdue.completes_at_s - shop.day, 9 * HOUR, "the work with slack makes way");

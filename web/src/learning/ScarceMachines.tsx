@@ -11,7 +11,7 @@ import { Section } from '../ui/Section';
 
 interface Props {
   machines: ScarceMachine[];
-  /** They are the reader's own machines. */
+  /** They are the reader's own machines, which come without prices. */
   areOwn: boolean;
 }
 
@@ -22,36 +22,38 @@ export function ScarceMachines({ machines, areOwn }: Props): ReactNode {
 
   const title = areOwn ? t('Hours that are wanted', '供不应求的机时') : t('Scarce machines', '紧缺设备');
   const hint = t(
-    'The last two weeks’ orders would have used more hours of these machines than are lent. The amount only steers where orders go, and nobody pays it.',
-    '按近两周的订单，这些设备的共享机时不够用，多共享就能多接单。金额仅供排产参考，不向任何一方收取。',
+    'The last two weeks’ orders would have used more hours of these machines than are lent for the next two.',
+    '按近两周的订单量，这些设备未来两周的共享机时不够用。',
   );
 
-  const columns: Column<ScarceMachine>[] = [
-    {
-      title: t('Machine', '设备'),
-      cell: (row) => (
-        <>
-          {row.machineName || row.machineId}
-          <div className="small-print">{joined(row.plantName || row.plantId, className(row.className))}</div>
-        </>
-      ),
-    },
-    {
-      title: t('One more hour would save buyers', '多共享 1 小时，需求方可省'),
-      isFigure: true,
-      cell: (row) => `¥${format.number(Math.ceil(Number(row.bidFenPerHour) / 100))}`,
-    },
-  ];
+  const machine: Column<ScarceMachine> = {
+    title: t('Machine', '设备'),
+    cell: (row) => (
+      <>
+        {row.machineName || row.machineId}
+        <div className="small-print">{joined(row.plantName || row.plantId, className(row.className))}</div>
+      </>
+    ),
+  };
+  const price: Column<ScarceMachine> = {
+    title: t('Bid price an hour', '每小时排产参考价'),
+    isFigure: true,
+    cell: (row) => `¥${format.number(Math.ceil(Number(row.bidFenPerHour) / 100))}`,
+  };
+  const priceHint = t(
+    ' The bid price only steers where orders go, and nobody pays it. Near ¥240, the whole class has too few hours.',
+    '参考价只用于排产，不向任何一方收取；接近 ¥240 表示整类设备都不够用。',
+  );
 
   return (
-    <Section title={title} hint={hint}>
+    <Section title={title} hint={areOwn ? hint : hint + priceHint}>
       {machines.length > 0 ? (
-        <PlainTable label={title} rows={machines} columns={columns} />
+        <PlainTable label={title} rows={machines} columns={areOwn ? [machine] : [machine, price]} />
       ) : (
         <div className="empty-note">
           {t(
-            'No machine is short of hours, or the pool has had orders for less than two days.',
-            '暂无紧缺设备。联盟接单满两天后才开始统计。',
+            'None is known to be short of hours. This takes at least two days of orders.',
+            '暂未发现机时不足的设备。至少需要两天的订单才能判断。',
           )}
         </div>
       )}

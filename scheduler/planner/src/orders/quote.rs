@@ -37,6 +37,11 @@ pub struct Offers {
 }
 
 impl Offers {
+    /// Whether the full search goes on from them, and so needs the state that they were found on.
+    pub fn needs_same_state(&self) -> bool {
+        self.first_pass.is_some()
+    }
+
     /// The `ranked` options that are worth showing. They include what a booking without a quote
     /// gets.
     fn of(state: View<'_>, order: &Order, mut ranked: Vec<PlacementOption>) -> Offers {

@@ -25,7 +25,12 @@ const KNOWN_MAX: usize = 4;
 
 /// The last registries, the newest last. One is used again only for equal inputs, so it affects no result.
 /// The applied and the speculative state have equal rows at different addresses, and so an entry each.
-static KNOWN: Mutex<Vec<(Inputs, Arc<Registry>)>> = Mutex::new(Vec::new());
+static KNOWN: Mutex<Vec<Arc<Known>>> = Mutex::new(Vec::new());
+
+struct Known {
+    inputs: Inputs,
+    registry: Arc<Registry>,
+}
 
 pub(super) struct Registry {
     pub(super) families: Families,
@@ -81,21 +86,24 @@ impl Inputs {
 impl Registry {
     /// [`Registry::of`], unless a recent one is the same.
     pub(super) fn shared(state: View<'_>) -> Arc<Registry> {
-        let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+        let lock = || KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = lock().clone();
+
         let same =
-            known.iter().rfind(|(inputs, it)| inputs.are_shared_with(state) && it.has_families_of(state));
-        if let Some((_, registry)) = same {
-            return registry.clone();
+            known.iter().rfind(|it| it.inputs.are_shared_with(state) && it.registry.has_families_of(state));
+        if let Some(same) = same {
+            return same.registry.clone();
         }
 
         let inputs = Inputs::of(state);
-        let equal = known.iter().rfind(|(other, it)| *other == inputs && it.has_families_of(state));
-        let registry = equal.map_or_else(|| Arc::new(Registry::of(state)), |(_, it)| it.clone());
+        let equal = known.iter().rfind(|it| it.inputs == inputs && it.registry.has_families_of(state));
+        let registry = equal.map_or_else(|| Arc::new(Registry::of(state)), |it| it.registry.clone());
 
+        let mut known = lock();
         if known.len() == KNOWN_MAX {
             known.remove(0);
         }
-        known.push((inputs, registry.clone()));
+        known.push(Arc::new(Known { inputs, registry: registry.clone() }));
         registry
     }
 

@@ -67,7 +67,7 @@ pub struct Handle {
     actor: Option<Arc<Actor>>,
     /// Its bookings are refused if this is booked already.
     unique: Option<Arc<OrderLine>>,
-    /// Its bookings count waiting and load beside the price.
+    /// Its bookings may cost more than the cheapest option.
     pub(super) is_balanced: bool,
 }
 
@@ -139,7 +139,7 @@ impl Handle {
         Handle { unique: line.map(Arc::new), ..self.clone() }
     }
 
-    /// Sets whether its bookings count waiting and load beside the price.
+    /// Sets whether its bookings may cost more than the cheapest option, for a better place.
     #[doc(hidden)]
     pub fn balancing(self, is_balanced: bool) -> Self {
         Handle { is_balanced, ..self }

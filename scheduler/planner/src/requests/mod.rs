@@ -10,7 +10,7 @@ pub(crate) mod planner;
 pub(crate) mod pricing;
 pub(crate) mod queue;
 pub(crate) mod request;
-mod slow;
+pub(crate) mod slow;
 pub(crate) mod speculative;
 pub(crate) mod turns;
 pub mod upgrade;

@@ -24,7 +24,7 @@ pub(crate) struct Write {
     pub(crate) intent: Intent,
     /// It is refused if the caller has a booking of this line.
     pub(crate) unique: Option<Arc<OrderLine>>,
-    /// A booking counts waiting and load beside the price.
+    /// A booking may cost more than the cheapest option, for a place that is better for the plan.
     pub(crate) is_balanced: bool,
     /// A booking that would be late is refused, so that the slow path can try first.
     pub(crate) on_time_only: bool,

@@ -36,7 +36,7 @@ fn may_search(failure: &Failure) -> bool {
 }
 
 /// The command that books the best option of an order that the fast path cannot place.
-fn search_booking(
+pub(crate) fn search_booking(
     state: &State,
     caller: &Caller,
     wanted: &BookingRequest,
@@ -58,8 +58,16 @@ fn search_booking(
         planned = planned.with_advice(state, &pool, &request);
     }
 
-    let best = planned.into_result()?.0.swap_remove(0);
-    Ok(wanted.command(best.layout, best.claims))
+    let (options, _) = planned.into_result()?;
+    let mut commands = options.into_iter().map(|option| wanted.command(option.layout, option.claims));
+    let best = commands.next().expect("a search that succeeds has an option");
+
+    // A premium may exceed the buyer's credit, and the cheapest option then comes next.
+    let is_refused = |command: &Command| state.after_command(caller, command.clone()).is_err();
+    if leaves_choice && is_refused(&best) {
+        return Ok(commands.next().filter(|next| !is_refused(next)).unwrap_or(best));
+    }
+    Ok(best)
 }
 
 /// The offers of the full search at `now`. A first pass from `earlier` in the same minute still holds.
@@ -167,7 +175,7 @@ impl Handle {
     }
 
     /// The offers of the full search on the state that `state` gives, unless the `fast` ones are final.
-    /// If those are from [`Quotes::offers`](crate::Quotes::offers), it must give the state that they were found on.
+    /// See [`Offers::needs_same_state`].
     #[doc(hidden)]
     pub async fn complete_offers(
         &self,

@@ -8,10 +8,10 @@
 use super::option::PlacementOption;
 use super::request::{Context, PlacedLot};
 use crate::cost::prices::{BID_RAMP_S, EJECTION_FEN, SUB_LOT_FEN};
-use crate::cost::{machine_time_fen, wait_fen, wait_fen_per_tick};
+use crate::cost::{machine_time_fen, risk_fen, wait_fen, wait_fen_per_tick};
 use crate::pool::{Pool, reserve};
 use crate::view::View;
-use millpool_alliance::line::Station;
+use millpool_alliance::line::{Occupation, Station};
 use millpool_alliance::{MachineId, TICK_S, Window};
 use millpool_solver::{self as solver, Job, Placement, TimePrices};
 
@@ -65,9 +65,17 @@ pub(super) fn in_free_time(context: Context<'_>, cheapest: &PlacementOption) -> 
     let mut placements = pool.around_own_work(request.order, search);
     placements.sort_by_key(|placement| placement.cost);
 
-    let mut options =
-        placements.iter().take(FORECASTS_MAX).filter_map(|placement| option_of(context, placement));
-    options.find(|option| is_affordable(context, option, cheapest))
+    // The solver does not see the harm to other work, so a later placement can only beat a harmful one.
+    let mut affordable = Vec::new();
+    for option in placements.iter().take(FORECASTS_MAX).filter_map(|it| option_of(context, it)) {
+        if is_affordable(context, &option, cheapest) {
+            affordable.push(option);
+        }
+        if affordable.last().is_some_and(|option| option.harm_bp == 0) {
+            break;
+        }
+    }
+    affordable.into_iter().min_by_key(|option| pool_fen(context, option))
 }
 
 fn option_of(context: Context<'_>, placement: &Placement) -> Option<PlacementOption> {
@@ -89,7 +97,8 @@ pub(super) fn pool_fen(context: Context<'_>, option: &PlacementOption) -> i64 {
     let places_fen: i64 = (0..candidate.seats.len()).map(|k| place_fen(context, option, k)).sum();
 
     let further_lots = layout.lots.len() as i64 - 1;
-    let disturbance_fen = further_lots * SUB_LOT_FEN + layout.moves.len() as i64 * EJECTION_FEN;
+    let disturbance_fen =
+        further_lots * SUB_LOT_FEN + layout.moves.len() as i64 * EJECTION_FEN + risk_fen(option.harm_bp);
 
     buyer_fen(context, option)
         + wait_fen(context.state, candidate.completes_at)
@@ -105,16 +114,25 @@ fn place_fen(Context { state, request, .. }: Context<'_>, option: &PlacementOpti
 
     let route = &request.order.route;
     let family = &route[k % route.len()].setup_family;
-    let real_s = option.candidate.changeovers_s[k] + follower_changeover_s(station, family, place);
+    let real_s = option.candidate.changeovers_s[k] + follower_changeover_s(option, station, family, place);
     let added_s = real_s - station.machine.longest_changeover_s(family);
 
     added_s * station.machine.setup_rate_fen_per_hour / 3600 + machine_time_fen(state, machine, place)
 }
 
-/// What work of a family at a place adds to the changeover of the work behind it.
-fn follower_changeover_s(station: &Station, family: &str, place: Window) -> i64 {
-    let follower = station.line.get(station.line.partition_point(|work| work.start < place.end));
-    follower.map_or(0, |work| station.machine.changeover_s(Some(family), &work.family) - work.changeover_s)
+/// What an option's work of a family adds to the changeover of the work that stays directly behind it.
+fn follower_changeover_s(option: &PlacementOption, station: &Station, family: &str, place: Window) -> i64 {
+    let is_moved = |work: &&Occupation| {
+        option.layout.moves.iter().any(|moved| work.operation() == Some((moved.booking, moved.operation)))
+    };
+    let behind = &station.line[station.line.partition_point(|work| work.start < place.end)..];
+    let Some(follower) = behind.iter().find(|work| !is_moved(work)) else { return 0 };
+
+    let between = place.end..follower.start;
+    if option.candidate.seats.iter().any(|(id, start)| id == station.id() && between.contains(start)) {
+        return 0;
+    }
+    station.machine.changeover_s(Some(family), &follower.family) - follower.changeover_s
 }
 
 fn has_open_work(state: View<'_>, machine: &MachineId) -> bool {

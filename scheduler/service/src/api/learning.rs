@@ -213,7 +213,8 @@ pub(super) async fn lost_hours(
     Ok(v1::GetLostHoursResponse { header: Some(core.header(view.revision)), since_s, rows, scarce_machines })
 }
 
-/// The machines with a bid price, of one member or of all.
+/// The machines with a bid price, of one member or of all. A member gets no amounts, because they
+/// are the differences to other members' rates.
 fn scarce_machines(state: &State, member: Option<&MemberId>) -> Vec<v1::ScarceMachine> {
     let mut machines = Vec::new();
 
@@ -230,7 +231,7 @@ fn scarce_machines(state: &State, member: Option<&MemberId>) -> Vec<v1::ScarceMa
             plant_id: plant.id.to_string(),
             plant_name: plant.name.clone(),
             class_name: machine.class.name().to_owned(),
-            bid_fen_per_hour: price.fen_per_hour,
+            bid_fen_per_hour: if member.is_some() { 0 } else { price.fen_per_hour },
         });
     }
 
@@ -264,5 +265,6 @@ mod tests {
         };
         assert_eq!(shown(None), ["theirs", "ours"]);
         assert_eq!(shown(Some(&MemberId::trusted("ya"))), ["ours"]);
+        assert_eq!(scarce_machines(&alliance.state, Some(&MemberId::trusted("ya")))[0].bid_fen_per_hour, 0);
     }
 }

@@ -107,9 +107,12 @@ async fn search_applied(
     let quoted = core.quotes.offers(caller.clone(), move || consensus.state(), order.clone()).await;
     let (view, quoted) = quoted.map_err(status::failure)?;
 
-    let same = view.clone();
     let fast = quoted.map_err(Failure::Refused);
-    Ok((view, improved(core, caller.clone(), order, automatic, fast, move || same).await))
+    let same = fast.as_ref().is_ok_and(Offers::needs_same_state).then(|| view.clone());
+    let consensus = core.consensus.clone();
+    let searched = move || same.unwrap_or_else(|| consensus.state());
+
+    Ok((view, improved(core, caller.clone(), order, automatic, fast, searched).await))
 }
 
 async fn quote_applied(

@@ -345,6 +345,15 @@ fn a_report_gives_the_times_of_a_whole_pass() {
                 let whole = internals::retimed_in_full(&run.alliance.state, &member).unwrap();
                 let stored = own(&run.alliance).plan;
                 assert_eq!((&stored.tasks, &stored.outlooks), (&whole.tasks, &whole.outlooks), "seed {seed}");
+
+                let restored = State::from_image(run.alliance.state.image());
+                for station in restored.stations().values() {
+                    assert_eq!(
+                        run.alliance.state.own_line(station),
+                        restored.own_line(station),
+                        "seed {seed}"
+                    );
+                }
                 compared += 1;
             }
         }

@@ -3,6 +3,7 @@
 use super::*;
 use crate::optimise::{Optimiser, Problem};
 use crate::requests::request::{Intent, Write};
+use crate::requests::slow::search_booking;
 use crate::requests::speculative::SpeculativeState;
 use millpool_alliance::PlanKind;
 
@@ -141,4 +142,20 @@ fn a_buyer_whose_credit_covers_only_the_lowest_price_gets_that() {
 
     let id = alliance.ok(entry.caller, entry.command).lots()[0].id;
     assert_eq!(machine_of(&alliance, id), "cheap");
+}
+
+#[test]
+fn the_full_search_also_keeps_within_the_buyers_credit() {
+    let order = Arc::new(pieces(4, time(30, 17)));
+    let wanted = BookingRequest::new(&buyer("new"), order.clone(), Terms::default());
+
+    for (spare_fen, machine) in [(0, "cheap"), (100_000, "free")] {
+        let mut alliance = beside_a_queue(4, 110);
+        let limit_fen = best(&alliance, &order).price_fen() + spare_fen;
+        configure(&mut alliance, |policy, _| policy.commercial.credit_limit_fen = limit_fen);
+
+        let command = search_booking(&alliance.state, &buyer("new"), &wanted, &Default::default(), true);
+        let id = alliance.ok(buyer("new"), command.unwrap()).lots()[0].id;
+        assert_eq!(machine_of(&alliance, id), machine);
+    }
 }

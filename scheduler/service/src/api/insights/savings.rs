@@ -4,7 +4,7 @@ use millpool_alliance::ledger::LotBill;
 use millpool_alliance::{Booking, State, Status};
 use millpool_proto::v1;
 
-/// Bills are kept for longer than this.
+/// Bills are kept for longer than this, unless their bookings are purged.
 const PERIOD_S: i64 = 30 * 86_400;
 
 /// The sum over the orders that were finished in the period before `now_s`.
@@ -32,6 +32,8 @@ pub(super) fn on_finished_work(state: &State, now_s: i64) -> v1::FinishedSavings
 
 /// A lot's work, trips and supplies, as if all of its pieces were delivered.
 fn billed_fen(state: &State, lot: &Booking, bill: &LotBill) -> i64 {
+    // Without price lines, the charges for machining include the supplies.
+    let has_lines = state.agreement(lot.id).is_some_and(|agreement| agreement.price_lines.is_some());
     let mut fen = 0;
 
     for (k, work) in bill.works.iter().enumerate() {
@@ -39,7 +41,10 @@ fn billed_fen(state: &State, lot: &Booking, bill: &LotBill) -> i64 {
         fen += work.trip.full_fen.unwrap_or(work.trip.quoted_fen);
 
         let station = work.rates.as_ref().and_then(|rates| state.stations().get(&rates.owner.machine));
-        fen += station.and_then(|it| state.supplies_fen_at(lot, k, &it.machine.plant)).unwrap_or(0);
+        fen += station
+            .filter(|_| has_lines)
+            .and_then(|it| state.supplies_fen_at(lot, k, &it.machine.plant))
+            .unwrap_or(0);
     }
     fen
 }
