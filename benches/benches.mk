@@ -95,9 +95,8 @@ MINUTES ?= 30
 
 bench-soak: soak
 
-# Without huge pages, because the kernel fills their freed parts again, which adds more resident memory than the limit allows.
 soak: build ## Sustained high load for MINUTES=30
-	@MIMALLOC_ALLOW_THP=0 $(LOAD_TOOL) soak $(MINUTES) --everyday $(POOL) $(CHECK_END)
+	@$(LOAD_TOOL) soak $(MINUTES) --everyday $(POOL) $(CHECK_END)
 
 bench-web: build web-setup ## Size of the buyer's first page, speed of the Gantt chart and, with DATA=DIR, of indications
 	@export MILLPOOL_BIN=$(RELEASE_BIN) MILLPOOL_DATA=$(abspath $(DATA)); $(NPM) run --silent bench

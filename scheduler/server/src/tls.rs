@@ -123,7 +123,8 @@ pub(crate) fn certified_key(chain_pem: &[u8], key_pem: &[u8]) -> anyhow::Result<
 
 /// When a certificate becomes valid and when it expires, seconds since the Unix epoch.
 pub(crate) fn validity(der: &CertificateDer<'_>) -> Option<(u64, u64)> {
-    let validity = x509_cert::Certificate::from_der(der).ok()?.tbs_certificate.validity;
+    let certificate = x509_cert::Certificate::from_der(der).ok()?;
+    let validity = certificate.tbs_certificate().validity();
     Some((validity.not_before.to_unix_duration().as_secs(), validity.not_after.to_unix_duration().as_secs()))
 }
 

@@ -13,10 +13,12 @@ const RESPONSE_BYTES_MAX: usize = 64 << 10;
 
 /// The name of a certificate in a request for advice, and in the order that replaces it.
 pub(super) fn identifier(der: &[u8]) -> Option<CertificateIdentifier<'static>> {
-    let certificate = Certificate::from_der(der).ok()?.tbs_certificate;
-    let (_, authority) = certificate.get::<AuthorityKeyIdentifier>().ok()??;
+    let certificate = Certificate::from_der(der).ok()?;
+    let fields = certificate.tbs_certificate();
+
+    let (_, authority) = fields.get_extension::<AuthorityKeyIdentifier>().ok()??;
     let key = authority.key_identifier?;
-    Some(CertificateIdentifier::new(key.as_bytes().into(), certificate.serial_number.as_bytes().into()))
+    Some(CertificateIdentifier::new(key.as_bytes().into(), fields.serial_number().as_bytes().into()))
 }
 
 /// The suggested time, seconds since the Unix epoch; None without usable advice. It needs no account.
