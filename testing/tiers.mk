@@ -21,7 +21,7 @@ test-full: ## test-all with the release profile, 200 simulation seeds and the si
 	@$(MAKE) --no-print-directory PROFILE=$(STRESS_PROFILE) test-all sim sim-bugs
 
 # The parts of test-all and test-install are listed one by one, so that a run resumes between them.
-RELEASE_CHECKS := deps semver lint test test-more $(SLOW_GROUPS) sim faults upgrade-test bench-overload soak sim-bugs \
+RELEASE_CHECKS := deps semver lint test test-more $(SLOW_GROUPS) sim faults upgrade-test bench-overload soak sim-bugs fuzz \
 	test-toolchain test-packages test-demo-archive test-proxy test-cargo-install test-systemd test-containers test-monitoring test-windows
 
 release-check: ## Every check of a release, with release binaries; it resumes, and prints one table (root; hours) [CHECKS="sim soak"]
