@@ -90,17 +90,17 @@ export function LostHours({ memberName }: { memberName?: (id: string) => string 
   const periods = [7, 30, 90].map((value) => ({ value, label: t(`${value} days`, `近 ${value} 天`) }));
   return (
     <div className="stack">
-    {query.data && <ScarceMachines machines={query.data.scarceMachines} areOwn={!memberName} />}
-    <Section
-      title={title}
-      hint={t(
-        'Work for the company’s machine classes at all its plants, as first booked. Each order is judged alone, so not all lost hours would have fitted together.',
-        '按下单时的分配，统计企业各工厂现有设备类型的订单。每个订单单独判断，未获机时不一定能全部同时排入。',
-      )}
-      actions={<Segmented aria-label={t('Period', '统计周期')} options={periods} value={days} onChange={setDays} />}
-    >
-      <Loaded query={query}>{show}</Loaded>
-    </Section>
+      {query.data && <ScarceMachines machines={query.data.scarceMachines} areOwn={!memberName} />}
+      <Section
+        title={title}
+        hint={t(
+          'Work for the company’s machine classes at all its plants, as first booked. Each order is judged alone, so not all lost hours would have fitted together.',
+          '按下单时的分配，统计企业各工厂现有设备类型的订单。每个订单单独判断，未获机时不一定能全部同时排入。',
+        )}
+        actions={<Segmented aria-label={t('Period', '统计周期')} options={periods} value={days} onChange={setDays} />}
+      >
+        <Loaded query={query}>{show}</Loaded>
+      </Section>
     </div>
   );
 }

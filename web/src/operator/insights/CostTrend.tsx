@@ -80,10 +80,7 @@ export function CostTrend({ points, since }: { points: Optimisation[]; since: st
       </Section>
       <Section
         title={gapTitle}
-        hint={t(
-          'The most by which a perfect plan could lower the score.',
-          '理论最优方案最多还能降低的评分比例。',
-        )}
+        hint={t('The most by which a perfect plan could lower the score.', '理论最优方案最多还能降低的评分比例。')}
       >
         <Chart option={options.gap} label={gapTitle} height={180} />
       </Section>
