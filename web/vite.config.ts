@@ -1,3 +1,4 @@
+import pdfjs from 'pdfjs-dist/package.json' with { type: 'json' };
 import { defineConfig, type Plugin } from 'vite';
 import manifest from './package.json' with { type: 'json' };
 import { manual } from './scripts/manual.ts';
@@ -20,6 +21,12 @@ function formContextOnly(): Plugin {
   };
 }
 
+/** PDF.js imports its image decoders by name, so their folder has its version in place of a hash. */
+function assetFileName({ names }: { names: string[] }): string {
+  const isPdfDecoder = names.some((name) => name.endsWith('_nowasm_fallback.js'));
+  return isPdfDecoder ? `assets/pdfjs-${pdfjs.version}/[name][extname]` : 'assets/[name]-[hash][extname]';
+}
+
 export default defineConfig({
   plugins: [manual(), formContextOnly()],
   worker: { format: 'es' },
@@ -32,6 +39,7 @@ export default defineConfig({
     license: { fileName: 'licenses.md' },
     rolldownOptions: {
       output: {
+        assetFileNames: assetFileName,
         codeSplitting: {
           // Left to itself, the bundler serves the buyer's first pages as 50 files, each with its own headers and compression.
           groups: [

@@ -398,6 +398,8 @@ test('the job sheet renders a PDF and an image, and prints on A4', async ({ page
     { ...MILLING, className: 'lathe', toleranceUm: 20 },
   ];
   const booking = await shop.book({ reference: 'PO-法兰盘', details, route });
+  // Chrome 109 lacks this.
+  await page.addInitScript(() => delete Promise.withResolvers);
   await shop.open(page);
   const characterMap = page.waitForResponse(/UniGB-UCS2-H.*\.bcmap/);
   await page.getByRole('link', { name: 'PO-法兰盘' }).first().click();

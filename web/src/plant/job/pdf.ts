@@ -1,8 +1,8 @@
 /** PDF.js within the content security policy: no eval, no WebAssembly, and every file from this origin. */
 
+import './pdfPolyfills';
 import { getDocument, GlobalWorkerOptions, type PDFDocumentLoadingTask } from 'pdfjs-dist/legacy/build/pdf.mjs';
-import workerUrl from 'pdfjs-dist/legacy/build/pdf.worker.min.mjs?worker&url';
-import jpeg2000Url from 'pdfjs-dist/wasm/openjpeg_nowasm_fallback.js?url';
+import workerUrl from './pdfWorker?worker&url';
 
 GlobalWorkerOptions.workerSrc = workerUrl;
 
@@ -14,6 +14,19 @@ const RESOURCES = import.meta.glob<string>(
   ],
   { query: '?url', import: 'default', eager: true, exhaustive: true },
 );
+
+/** The decoders of scanned pages. PDF.js imports them by name from one folder. */
+const DECODERS = import.meta.glob<string>('/node_modules/pdfjs-dist/wasm/*_nowasm_fallback.js', {
+  query: '?url',
+  import: 'default',
+  eager: true,
+  exhaustive: true,
+});
+
+function decoderFolder(): string {
+  const decoder = Object.values(DECODERS)[0]!;
+  return decoder.slice(0, decoder.lastIndexOf('/') + 1);
+}
 
 /** Finds a resource under the hashed name that the build gave it. */
 class BundledResources {
@@ -28,11 +41,9 @@ class BundledResources {
 export function openPdf(data: ArrayBuffer): PDFDocumentLoadingTask {
   return getDocument({
     data,
-    isEvalSupported: false,
     useWasm: false,
     useWorkerFetch: false,
     BinaryDataFactory: BundledResources,
-    // PDF.js appends the decoder's original name to this; the fragment absorbs it.
-    wasmUrl: `${jpeg2000Url}#/`,
+    wasmUrl: decoderFolder(),
   });
 }
