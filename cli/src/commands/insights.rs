@@ -263,6 +263,7 @@ fn plans(found: &v1::GetInsightsResponse, output: &mut Output) -> Result<(), Fai
     table("Optimisations of work that had not started", &sheet, output)
 }
 
+/// The optimiser's score includes terms that nobody pays, so it is shown without a currency.
 fn proof_sheet(proofs: &[v1::PlanProof]) -> Sheet {
     let mut sheet = Sheet::new(&["RESULT", ">OPERATIONS", ">CAN BE LOWER BY", ">AT MOST", ">MS", "PLANTS"]);
     for proof in proofs {
@@ -276,8 +277,8 @@ fn proof_sheet(proofs: &[v1::PlanProof]) -> Sheet {
         sheet.row([
             result.to_owned(),
             proof.operations.to_string(),
-            display::money(proof.saving_fen),
-            proof.saving_max_fen.map_or_else(|| "–".to_owned(), display::money),
+            display::amount(proof.saving_fen),
+            proof.saving_max_fen.map_or_else(|| "–".to_owned(), display::amount),
             proof.took_ms.to_string(),
             proof.plant_ids.join(", "),
         ]);

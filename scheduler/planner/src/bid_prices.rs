@@ -1,7 +1,7 @@
 //! Bid prices from recent demand: the orders of the last two weeks compete for the time that machines
 //! are lent in the next two, less the plants' own work.
 
-use crate::pool::{Pool, available_from};
+use crate::pool::{Pool, repaired_by};
 use crate::view::View;
 use millpool_alliance::documents::Extension;
 use millpool_alliance::learning::bid_prices::{BidPrice, BidPrices};
@@ -18,6 +18,8 @@ pub const EVERY_S: i64 = DAY_S / 2;
 const PERIOD_S: i64 = 14 * DAY_S;
 /// With a shorter history, all prices are zero.
 const HISTORY_MIN_S: i64 = 2 * DAY_S;
+/// A plant that has been offline for longer lends nothing. This outlasts a weekend.
+const OFFLINE_MAX_S: i64 = 3 * DAY_S;
 /// Beyond this many lots, an even sample competes for its share of the time.
 const LOTS_MAX: usize = 1500;
 /// The share of lent time that a schedule can fill.
@@ -94,10 +96,15 @@ fn job_of(state: View<'_>, pool: &Pool, lot: &Booking) -> Option<Job> {
     job.ops.iter().all(|op| !op.modes.is_empty()).then_some(job)
 }
 
-/// A machine's lent time in the next period, once it is repaired and its plant is online.
+/// A machine's lent time in the next period, once it is repaired.
 fn lent_s(state: View<'_>, station: &Station) -> i64 {
+    let offline_since = state.silences().get(&station.machine.plant);
+    if offline_since.is_some_and(|since| state.now() - since > OFFLINE_MAX_S) {
+        return 0;
+    }
+
     let until = state.now() + PERIOD_S;
-    station.open.work_between(available_from(state, station).clamp(state.now(), until), until)
+    station.open.work_between(repaired_by(state, station).clamp(state.now(), until), until)
 }
 
 /// A machine's time for pool work in a period as long as the history. Own work arrives at short

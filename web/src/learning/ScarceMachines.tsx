@@ -41,8 +41,8 @@ export function ScarceMachines({ machines, areOwn }: Props): ReactNode {
     cell: (row) => `¥${format.number(Math.ceil(Number(row.bidFenPerHour) / 100))}`,
   };
   const priceHint = t(
-    ' The bid price only steers where orders go, and nobody pays it. Near ¥240, the whole class has too few hours.',
-    '参考价只用于排产，不向任何一方收取；接近 ¥240 表示整类设备都不够用。',
+    ' The bid price only steers where orders go, and nobody pays it. Near ¥240, some orders have no other machine with hours to spare.',
+    '参考价只用于排产，不向任何一方收取；接近 ¥240 表示部分订单已没有其他设备可用。',
   );
 
   return (

@@ -97,6 +97,8 @@ pub(crate) struct Planned {
     /// Best first.
     pub(crate) options: Result<Vec<PlacementOption>, Refusal>,
     pub(crate) is_cut_short: bool,
+    /// The first option may cost a premium, and the best by price follows it.
+    pub(crate) has_balanced: bool,
     /// What more sub-lots than the order allows would achieve.
     pub(crate) advice: Option<Note>,
 }
@@ -104,7 +106,9 @@ pub(crate) struct Planned {
 impl Planned {
     pub(super) fn of(found: Result<Found, Refusal>) -> Planned {
         let is_cut_short = found.as_ref().is_ok_and(|found| found.is_cut_short);
-        Planned { options: found.map(|found| found.options), is_cut_short, advice: None }
+        let has_balanced = found.as_ref().is_ok_and(|found| found.has_balanced);
+
+        Planned { options: found.map(|found| found.options), is_cut_short, has_balanced, advice: None }
     }
 
     /// Adds the advice, if the order is late or refused.

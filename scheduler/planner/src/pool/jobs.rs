@@ -439,13 +439,18 @@ fn is_offline(state: View<'_>, station: &Station) -> bool {
     state.silences().get(&station.machine.plant).is_some()
 }
 
-/// When a machine is expected to be available for more work, Unix seconds; never while its plant is offline. Outages are
-/// extended an hour at a time, so a machine that has been down for a day gets no work for a day after its expected return. An
-/// outage that is no longer extended has ended: its agent has lost track of it, for example on a new computer.
+/// When a machine is expected to be available for more work, Unix seconds; never while its plant is offline.
 pub(crate) fn available_from(state: View<'_>, station: &Station) -> i64 {
+    if is_offline(state, station) { LATEST } else { repaired_by(state, station) }
+}
+
+/// When a machine is expected back from a breakdown, Unix seconds. Outages are extended an hour at a
+/// time, so a machine that has been down for a day gets no work for a day after its expected return.
+/// An outage that is no longer extended has ended: its agent has lost track of it.
+pub(crate) fn repaired_by(state: View<'_>, station: &Station) -> i64 {
     let back = |down: &Down| down.until + (state.now() - down.since);
     let down = station.down.as_ref().filter(|down| state.now() < down.until + OUTAGE_EXPIRY_S);
-    if is_offline(state, station) { LATEST } else { down.map_or(0, back) }
+    down.map_or(0, back)
 }
 
 /// The earliest start of new work on a machine, Unix seconds.

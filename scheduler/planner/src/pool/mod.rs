@@ -29,7 +29,7 @@ mod supplies;
 pub(crate) use copies::PoolCopy;
 pub(crate) use draft::Draft;
 pub use jobs::{Freedom, Kept, booked_ahead_s, takes_work_from};
-pub(crate) use jobs::{available_from, new_work_from};
+pub(crate) use jobs::{available_from, new_work_from, repaired_by};
 pub(crate) use source::Source;
 
 use crate::view::View;

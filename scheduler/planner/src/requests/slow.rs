@@ -58,13 +58,14 @@ pub(crate) fn search_booking(
         planned = planned.with_advice(state, &pool, &request);
     }
 
+    let has_premium = planned.has_balanced;
     let (options, _) = planned.into_result()?;
     let mut commands = options.into_iter().map(|option| wanted.command(option.layout, option.claims));
     let best = commands.next().expect("a search that succeeds has an option");
 
     // A premium may exceed the buyer's credit, and the cheapest option then comes next.
     let is_refused = |command: &Command| state.after_command(caller, command.clone()).is_err();
-    if leaves_choice && is_refused(&best) {
+    if has_premium && is_refused(&best) {
         return Ok(commands.next().filter(|next| !is_refused(next)).unwrap_or(best));
     }
     Ok(best)

@@ -41,7 +41,8 @@ pub(super) fn trusts(ca_pem: &str, key: &KeyPair) -> bool {
         .flatten()
         .flat_map(|der| x509_cert::Certificate::from_der(&der))
         .any(|ca| {
-            ca.tbs_certificate().subject_public_key_info().subject_public_key.raw_bytes() == key.public_key_raw()
+            ca.tbs_certificate().subject_public_key_info().subject_public_key.raw_bytes()
+                == key.public_key_raw()
         })
 }
 

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::bid_prices::update;
+use crate::tests::go_offline;
 use crate::wire::snapshot;
 use millpool_alliance::learning::bid_prices::{BidPrice, BidPrices};
 use millpool_alliance::{Format, Reason, State};
@@ -37,6 +38,18 @@ fn a_scarce_machine_is_worth_what_it_saves_against_the_next() {
 
     let image = snapshot::decode(&snapshot::encode(&alliance.state.image()), Format::NEWEST).unwrap();
     assert_eq!(State::from_image(image).bid_prices(), alliance.state.bid_prices());
+}
+
+#[test]
+fn a_plant_that_is_briefly_offline_keeps_its_prices() {
+    let mut alliance = after_a_run_on_the_cheap_mill();
+    go_offline(&mut alliance, "ya-1");
+    alliance.ok(operator(), update(&alliance.state).unwrap());
+    assert_eq!(price_fen(&alliance, "cheap"), 2880);
+
+    alliance.tick(alliance.now + 4 * DAY);
+    alliance.ok(operator(), update(&alliance.state).unwrap());
+    assert_eq!(alliance.state.bid_prices(), None);
 }
 
 #[test]
