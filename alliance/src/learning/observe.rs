@@ -83,6 +83,7 @@ impl State {
         };
         let waited_for_approval = k + 1 == lot.steps.len()
             && lot.order.options.as_ref().is_some_and(|options| options.first_article);
+        // A slot, an assumed count and a wait for approval say nothing about the stated time.
         if lot.order.is_slot()
             || !is_timed
             || self.count_source(lot, operation) == CountSource::Assumed

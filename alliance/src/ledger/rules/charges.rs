@@ -208,6 +208,7 @@ impl State {
 
         Some(match (&lot.steps[k].progress, work.usage.map(|usage| usage.source)) {
             (Progress::Finished { pieces_good, .. }, Some(Source::Interrupted)) => {
+                // Interrupted work earns the higher of its counted pieces and its pay by use.
                 // The last count can be hours old.
                 let by_use_fen = work.rates.as_ref()?.metered_fen(&work.usage?);
                 share(fen, (*pieces_good).into(), pieces_after(lot, k)).max(by_use_fen).min(fen)

@@ -46,6 +46,8 @@ impl Timing {
         let likely = self.likely().rounded();
         let [low, cycle, high] = likely.range();
 
+        // If the kind of machine matters, the range widens: a high-speed program's is not cut off,
+        // and a standard program's reaches down to the high-speed time.
         if !self.depends_on_machine() {
             [low, cycle, high]
         } else if self.is_high_speed {

@@ -227,6 +227,7 @@ impl Signs {
 
     /// Whether the C axis is more likely a lathe's spindle than a mill's only rotary axis.
     fn suggests_driven_tools(&self) -> bool {
+        // G43 means a mill, and so does M6 outside a Siemens program.
         let has_turret = self.siemens || !self.tool_changer;
         let works_like_lathe = self.turret_tool || (self.x_axis && self.z_axis && !self.y_axis);
         self.c_axis && !self.tilting_axis && !self.tool_length && has_turret && works_like_lathe

@@ -117,6 +117,7 @@ pub fn measure(file: &File, progress: Progress) -> Result<Model, Message> {
     let (block, bar) = enclosure::search(&all.points, &all.axes);
     let is_doubtful = all.doubt > DOUBT_MAX * all.volume || all.volume > 1.02 * block.volume();
     let assembly = components + missing > 1;
+    // Closed surfaces beside solids may be only construction geometry.
     let is_mixed = surfaces > 0 && surfaces < solids;
     let remarks = [
         is_mixed.then(|| msg!("step-surface-bodies", "closed surface bodies are measured together with the solids: {count}; check that they belong to the part", count = surfaces)),

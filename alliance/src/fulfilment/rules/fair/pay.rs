@@ -217,6 +217,7 @@ impl State {
                 *own.entry(delay.party.clone()).or_default() += delay.seconds;
             }
             // Sub-lots wait side by side, so their delays do not add up.
+            // A member that has delayed a lot by 15 minutes or less pays no share.
             for (party, seconds) in own.into_iter().filter(|(_, seconds)| *seconds > STAYS_S) {
                 let longest = delays.entry(party).or_default();
                 *longest = seconds.max(*longest);
