@@ -1,4 +1,7 @@
 //! A company's timeline events as JSON, chat texts and email.
+//!
+//! Channels get only a part of the feed: not the company's own steps, and not the kinds
+//! `ACTION_NEEDED`, `HELD`, `HOLD_EXPIRED`, `COMPLETED` and `CANCELLED`.
 
 use super::file::Format;
 use super::message::{Detail, Message, TEXT_BYTES_MAX, chat_body, plain, time, zone};
