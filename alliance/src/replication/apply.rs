@@ -23,6 +23,7 @@ impl State {
     }
 
     /// [`State::apply`] for an entry that names the person or token behind its caller.
+    /// No outcome depends on the actor.
     pub fn apply_by(&mut self, revision: u64, entry: &Entry, actor: Option<Actor>) -> Outcome {
         self.name_actor(actor);
         self.apply(revision, entry)

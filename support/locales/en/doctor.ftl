@@ -27,11 +27,11 @@ term-finding-policy = Policy
 
 doctor-majority = Node { $leader } leads, and { $responding } of { $voters } voting nodes respond
 doctor-no-majority = No leader has a majority, so nothing can be booked; { $responding } of { $voters } voting nodes respond
-doctor-no-majority-remedy = Start the stopped nodes, and check the network between them. If most are lost for good, follow "Recover from the loss of a majority" in the operator's guide
+doctor-no-majority-remedy = Start the stopped nodes, and check the network between them. If most are lost for good, follow "Recover from the loss of a majority" in docs/operators/servers.md
 doctor-two-voters = The cluster has two voting nodes, so it stops if either fails
 doctor-cli-two-voters-remedy = Add a third node with 'millpool nodes add'
 doctor-unreachable = Node { $node } does not respond at { $address }: { $cause }
-doctor-unreachable-remedy = On that server, run 'systemctl status millpool-scheduler', read its log and check the firewall. If it is lost for good, follow "Replace a node" in the operator's guide
+doctor-unreachable-remedy = On that server, run 'systemctl status millpool-scheduler', read its log and check the firewall. If it is lost for good, follow "Replace a node" in docs/operators/servers.md
 doctor-start-nodes = Start the stopped nodes, read their logs, and check the network
 doctor-learner = Node { $node } does not vote
 doctor-cli-learner-remedy = Wait until it has caught up, or repeat 'millpool nodes add' for it

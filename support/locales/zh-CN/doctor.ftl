@@ -24,11 +24,11 @@ term-finding-policy = 联盟规则
 
 doctor-majority = 主节点为节点 { $leader }，{ $voters } 个投票节点中有 { $responding } 个响应
 doctor-no-majority = 没有获得多数节点支持的主节点，目前无法下单；{ $voters } 个投票节点中有 { $responding } 个响应
-doctor-no-majority-remedy = 请启动已停止的节点，并检查节点之间的网络。如多数节点已无法恢复，请按运维指南中的“Recover from the loss of a majority”一节操作
+doctor-no-majority-remedy = 请启动已停止的节点，并检查节点之间的网络。如多数节点已无法恢复，请按 docs/operators/servers.md 中的“Recover from the loss of a majority”一节操作
 doctor-two-voters = 集群只有两个投票节点，任何一个故障都会导致集群停止服务
 doctor-cli-two-voters-remedy = 请用“millpool nodes add”添加第三个节点
 doctor-unreachable = 节点 { $node }（{ $address }）没有响应：{ $cause }
-doctor-unreachable-remedy = 请在该服务器上运行“systemctl status millpool-scheduler”，查看日志并检查防火墙。如该节点已无法恢复，请按运维指南中的“Replace a node”一节操作
+doctor-unreachable-remedy = 请在该服务器上运行“systemctl status millpool-scheduler”，查看日志并检查防火墙。如该节点已无法恢复，请按 docs/operators/servers.md 中的“Replace a node”一节操作
 doctor-start-nodes = 请启动已停止的节点，查看其日志并检查网络
 doctor-learner = 节点 { $node } 尚未参与投票
 doctor-cli-learner-remedy = 请等待其同步完成，或对该节点再次运行“millpool nodes add”

@@ -2,6 +2,7 @@
 //!
 //! Partial answers join if they describe the same work and no step is in two of them. The
 //! order of a joint answer names its first plant, and has each step as its own plant stated it.
+//! Answers are joined when read, so a withdrawn or expired one needs no clean-up.
 
 use super::*;
 use crate::shopfloor::totals::DAY_S;

@@ -472,6 +472,7 @@ pub fn booked_ahead_s(state: &State, station: &Station, window: Window) -> i64 {
 /// The latest end that optimisation may give a booking, or its current end if that is later; None while a step is unscheduled.
 /// A quarter of a flat reserve stays unused, or a single tool change would break the promise. Under a service level another place
 /// needs another reserve, so this is an estimate, and the moves are checked against their forecast.
+/// Keeping all of the reserve unused would make plans cost more.
 fn latest_end(state: View<'_>, booking: &Booking) -> Option<i64> {
     let slack_s = state.policy().promise_slack_s;
     let unused_s = match state.service_level_bp() {

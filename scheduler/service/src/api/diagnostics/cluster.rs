@@ -80,7 +80,7 @@ fn nodes(members: &[Member]) -> Vec<Finding> {
             ),
             msg!(
                 "doctor-no-majority-remedy",
-                "Start the stopped nodes, and check the network between them. If most are lost for good, follow \"Recover from the loss of a majority\" in the operator's guide"
+                "Start the stopped nodes, and check the network between them. If most are lost for good, follow \"Recover from the loss of a majority\" in docs/operators/servers.md"
             ),
         ),
     }];
@@ -111,7 +111,7 @@ fn trouble(member: &Member, is_led: bool, applied: u64) -> Option<Finding> {
             ),
             msg!(
                 "doctor-unreachable-remedy",
-                "On that server, run 'systemctl status millpool-scheduler', read its log and check the firewall. If it is lost for good, follow \"Replace a node\" in the operator's guide"
+                "On that server, run 'systemctl status millpool-scheduler', read its log and check the firewall. If it is lost for good, follow \"Replace a node\" in docs/operators/servers.md"
             ),
         )),
         _ if !member.is_voter => Some(Finding::warning(

@@ -1,4 +1,7 @@
 //! A draft's life cycle: planning, polling, applying and cancelling.
+//!
+//! A draft lives only in the leader's memory. Its id is the request id of its commit, so the next
+//! leader knows whether it was applied.
 
 use super::registry::{self, Draft, Drafts, Phase, Planned};
 use super::scope::Scope;
