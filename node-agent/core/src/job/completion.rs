@@ -9,7 +9,7 @@
 //!   stop, is. Work that ran to its planned end with much remaining was interrupted, for example overnight.
 //! - **An assumed count** finishes it only if the observed work supports it (`evidence.rs`).
 //! - **After a request for a count or a doubtful signal,** only a matching total finishes it.
-//! - **Missing pieces,** one or up to a tenth, count as scrap if all the work was done and their cutting was observed
+//! - **Missing pieces,** one or up to a tenth, let it finish short if all the work was done and their cutting was observed
 //!   (`uncounted.rs`). Otherwise they are still to be made, as is usual after a break.
 //! - **Its time is up** from one gap before its listed or manually reported end. An item that spans closed hours never
 //!   finishes earlier, because the counted pieces may be the plant's own.
