@@ -321,7 +321,7 @@ impl Reader<'_> {
             machine.power = Some(Default::default());
             record.note(msg!(
                 "table-default-power",
-                "default power: 0, so quotes show no energy or carbon for the machine"
+                "default power: 0, so quotes show no energy for the machine, and its carbon is at best an estimate"
             ));
         }
     }
