@@ -137,7 +137,7 @@ impl Handle {
         &self,
         caller: &Caller,
         request: &Option<Request>,
-        wanted: BookingRequest,
+        mut wanted: BookingRequest,
         quoted: Proposed,
     ) -> Response {
         let mut searched = None;
@@ -152,6 +152,11 @@ impl Handle {
             };
 
             let command = match self.turns.run(Work::LongQuote, caller.clone(), search).await {
+                // The planner's own cheapest option may cost more, and would allow a second premium.
+                Ok(Ok(Command::Book { placement, .. })) if self.is_balanced => {
+                    wanted.quoted = Some(placement);
+                    break;
+                }
                 // The planner finds a plain option itself, on its newer state.
                 Ok(Ok(Command::Book { .. })) | Err(_) => break,
                 Ok(Ok(command)) => command,

@@ -435,7 +435,7 @@ fn changes_floor(command: &Command) -> bool {
     }
 }
 
-fn needs_full_search() -> Refusal {
+pub(crate) fn needs_full_search() -> Refusal {
     Refusal::new(Reason::LaterThanTerms, msg!("late-as-one-lot", "as one lot it is later than its due date"))
 }
 

@@ -4,7 +4,7 @@ use super::*;
 use crate::optimise::{Optimiser, Problem};
 use crate::requests::request::{Intent, Write};
 use crate::requests::slow::search_booking;
-use crate::requests::speculative::SpeculativeState;
+use crate::requests::speculative::{SpeculativeState, needs_full_search};
 use millpool_alliance::PlanKind;
 
 /// A mill at 100 CNY an hour that is full for some days, and a free one.
@@ -158,4 +158,28 @@ fn the_full_search_also_keeps_within_the_buyers_credit() {
         let id = alliance.ok(buyer("new"), command.unwrap()).lots()[0].id;
         assert_eq!(machine_of(&alliance, id), machine);
     }
+}
+
+#[tokio::test]
+async fn the_planner_gets_the_place_that_the_full_search_has_paid_a_premium_for() {
+    let alliance = beside_a_queue(4, 110);
+    let wanted = BookingRequest::new(&buyer("bo"), Arc::new(pieces(4, time(30, 17))), Terms::default());
+    let (planner, mut tasks) = Handle::new(Clock::wall().read_by(|| 0), Offload::Inline);
+    let planner = planner.balancing(true);
+
+    let play_the_planner = async {
+        let Some(Task::Write(first)) = tasks.next().await else { panic!("the fast path comes first") };
+        let late = needs_full_search();
+        drop(first.answer.send(Err(late.into())));
+
+        let Some(Task::State(_, answer)) = tasks.next().await else { panic!("the search needs the state") };
+        drop(answer.send(Ok(alliance.state.clone())));
+
+        let Some(Task::Write(second)) = tasks.next().await else { panic!("the booking follows") };
+        let Intent::Book(request) = second.intent else { panic!("a plain option is left to the planner") };
+        request.quoted
+    };
+    let (_, quoted) = futures::join!(planner.book(buyer("bo"), None, wanted), play_the_planner);
+
+    assert_eq!(quoted.unwrap()[0].0.as_str(), "free");
 }
