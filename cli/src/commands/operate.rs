@@ -289,7 +289,7 @@ Example:
 pub(crate) enum PolicyOrPreset {
     #[command(flatten)]
     Policy(PolicyCommand),
-    /// Turn on jobs, transfers and inspection for new bookings; the rest of the policy stays
+    /// Turn on jobs, transfers, inspection, fair outcomes and adaptive reserves for new bookings
     Preset {
         /// The preset
         #[arg(value_parser = ["recommended"])]

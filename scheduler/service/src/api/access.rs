@@ -200,7 +200,7 @@ pub fn allow(path: &str, caller: &Caller) -> Result<(), Status> {
         Reason::NotAllowed,
         "authorization",
         format!("{:?} {}", caller.role, caller.id).to_lowercase(),
-        msg!("accepted-role", "a token of a {roles}", roles),
+        msg!("accepted-role", "a token with the role {roles}", roles),
     )))
 }
 
