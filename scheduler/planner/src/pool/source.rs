@@ -6,7 +6,7 @@ use crate::view::View;
 use millpool_alliance::line::{Occupation, Phase, Station};
 use millpool_alliance::own::Held;
 use millpool_alliance::window::ceil_tick;
-use millpool_alliance::{Window, Windows};
+use millpool_alliance::{Booking, Window, Windows};
 use std::sync::{Arc, Mutex, PoisonError};
 
 pub(crate) struct Source {
@@ -23,11 +23,21 @@ pub(crate) struct Source {
     pub(super) calendars: ByCut,
     /// The last result of [`Source::with_overtime`].
     opened: Mutex<Option<Opened>>,
+    /// The last result of [`Source::cleared`].
+    cleared: Mutex<Option<Cleared>>,
 }
 
 struct Opened {
     periods: Vec<Window>,
     source: Arc<Source>,
+}
+
+struct Cleared {
+    frozen: Window,
+    /// Holding them keeps their addresses from being reused.
+    lots: Vec<Arc<Booking>>,
+    /// None if no work can move.
+    source: Option<Arc<Source>>,
 }
 
 impl Source {
@@ -58,6 +68,7 @@ impl Source {
             from,
             calendars: ByCut::default(),
             opened: Mutex::default(),
+            cleared: Mutex::default(),
         }
     }
 
@@ -85,6 +96,35 @@ impl Source {
         let open = Windows::union(self.station.open.iter().chain(&periods).copied());
         let source = Arc::new(self.with_station(Arc::new(Station { open, ..Station::clone(&self.station) })));
         *last = Some(Opened { periods, source: source.clone() });
+        source
+    }
+
+    /// The same without its movable work, as `clear` gives it. The result is reused while the
+    /// `frozen` time and the `lots` behind it are unchanged.
+    pub(crate) fn cleared(
+        self: &Arc<Self>,
+        frozen: Window,
+        lots: &[&Arc<Booking>],
+        clear: impl Fn() -> Arc<Source>,
+    ) -> Arc<Source> {
+        let is_current = |cleared: &&Cleared| {
+            let addresses = lots.iter().map(|lot| Arc::as_ptr(lot));
+            cleared.frozen == frozen && cleared.lots.iter().map(Arc::as_ptr).eq(addresses)
+        };
+
+        let mut last = self.cleared.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(cleared) = last.as_ref().filter(is_current) {
+            let source = cleared.source.as_ref().unwrap_or(self).clone();
+            debug_assert_eq!(source.station.line, clear().station.line);
+            return source;
+        }
+
+        let source = clear();
+        *last = Some(Cleared {
+            frozen,
+            lots: lots.iter().copied().cloned().collect(),
+            source: Some(source.clone()).filter(|source| !Arc::ptr_eq(source, self)),
+        });
         source
     }
 

@@ -142,7 +142,10 @@ impl Handle {
     ) -> Response {
         let mut searched = None;
         for ahead_s in AHEAD_S {
+            // A state from before the wait would lack the bookings of the searches ahead.
+            let Ok(turn) = self.turns.wait_for_turn(Work::LongQuote, caller.clone()).await else { break };
             let state = self.state(Some(caller.clone()), ahead_s).await?;
+
             let search = {
                 let buyer = caller.clone();
                 let wanted = wanted.clone();
@@ -151,7 +154,7 @@ impl Handle {
                 move || search_booking(&state, &buyer, &wanted, &quoted, leaves_choice)
             };
 
-            let command = match self.turns.run(Work::LongQuote, caller.clone(), search).await {
+            let command = match self.turns.run_in(turn, search).await {
                 // The planner's own cheapest option may cost more, and would allow a second premium.
                 Ok(Ok(Command::Book { placement, .. })) if self.is_balanced => {
                     wanted.quoted = Some(placement);

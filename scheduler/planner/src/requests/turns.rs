@@ -32,6 +32,9 @@ pub enum Work {
     Report,
 }
 
+/// The permits of one running task.
+pub(crate) type Turn = [OwnedSemaphorePermit; 3];
+
 /// The queue for one kind of work.
 struct WorkQueue {
     /// Tasks that run concurrently.
@@ -83,6 +86,15 @@ impl Turns {
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Failure> {
         let turn = self.wait_for_turn(kind, caller).await?;
+        self.run_in(turn, work).await
+    }
+
+    /// Runs `work` in a turn that has come.
+    pub(crate) async fn run_in<T: Send + 'static>(
+        &self,
+        turn: Turn,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Result<T, Failure> {
         let done = self.offload.run(move || {
             // The work holds the permits, because it continues if the caller disconnects.
             let _turn = turn;
@@ -92,7 +104,7 @@ impl Turns {
     }
 
     /// Not generic, so that it is compiled once for all callers.
-    async fn wait_for_turn(&self, kind: Work, caller: Caller) -> Result<[OwnedSemaphorePermit; 3], Failure> {
+    pub(crate) async fn wait_for_turn(&self, kind: Work, caller: Caller) -> Result<Turn, Failure> {
         let queue = &self.queues[kind as usize];
         let limits = || CallerLimits {
             admitted: Arc::new(Semaphore::new(TURNS_MAX)),

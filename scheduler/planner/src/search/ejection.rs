@@ -44,7 +44,7 @@ impl<'a> Ejector<'a> {
         let ejector =
             Ejector { context, pool: context.pool.copy(), movable, level: 0, failures: 0, wasted: 0 };
         for m in trial.machines.clone() {
-            trial.set_schedule(m, memo.cleared(m, || ejector.cleared(m)));
+            trial.set_schedule(m, memo.cleared(m, || ejector.first_cleared(m)));
         }
         Some(ejector)
     }
@@ -97,6 +97,18 @@ impl<'a> Ejector<'a> {
         for m in trial.machines.clone().into_iter().filter(is_changed) {
             trial.set_schedule(m, self.cleared(m));
         }
+    }
+
+    /// [`Ejector::cleared`] before any round has failed, which most searches can share.
+    fn first_cleared(&self, m: usize) -> Arc<Source> {
+        if !self.movable.pinned.is_empty() {
+            return self.cleared(m);
+        }
+
+        let pool = self.context.pool;
+        let frozen = self.movable.frozen(pool, m);
+        let lots = self.movable.lots_on(pool, m);
+        pool.source(m).cleared(frozen, &lots, || self.cleared(m))
     }
 
     /// A machine without its movable work.

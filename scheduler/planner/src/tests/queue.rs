@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::requests::queue::{QUEUE_MAX, Receiver};
+use crate::requests::speculative::needs_full_search;
 use futures::future::BoxFuture;
 use metrics::{Counter, Gauge, Histogram, Key, KeyName, Metadata, Recorder, SharedString, Unit};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -201,4 +202,19 @@ async fn a_full_queue_counts_its_refusals_for_the_overload_alert() {
 
     assert!(metrics::with_local_recorder(&refused, || is_turned_away(&planner, "bo")));
     assert_eq!(refused.0.load(Ordering::Relaxed), 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_full_search_reads_the_state_only_when_its_turn_has_come() {
+    let (planner, mut tasks) = Handle::new(Clock::wall(), Offload::Inline);
+    let at_once = std::thread::available_parallelism().unwrap().get().div_ceil(2);
+    let mut bookings = waiting(&planner, "bo", at_once + 2);
+
+    for _ in 0..bookings.len() {
+        let Some(Task::Write(write)) = tasks.next().await else { panic!("the fast path comes first") };
+        drop(write.answer.send(Err(needs_full_search().into())));
+    }
+
+    assert!(bookings.iter_mut().all(|booking| booking.now_or_never().is_none()), "they wait");
+    assert_eq!(tasks.len(), at_once);
 }

@@ -1,8 +1,11 @@
 //! A booking counts waiting and real changeovers.
 
 use super::*;
+use crate::clock::Clock;
+use crate::consensus::Offload;
 use crate::optimise::{Optimiser, Problem};
-use crate::requests::request::{Intent, Write};
+use crate::requests::handle::Handle;
+use crate::requests::request::{Intent, Task, Write};
 use crate::requests::slow::search_booking;
 use crate::requests::speculative::{SpeculativeState, needs_full_search};
 use millpool_alliance::PlanKind;
