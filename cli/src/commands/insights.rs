@@ -253,7 +253,7 @@ fn plans(found: &v1::GetInsightsResponse, output: &mut Output) -> Result<(), Fai
         ]);
     }
     if let Some(savings) = found.savings.filter(|savings| savings.orders > 0) {
-        output.line(&format!(
+        output.line(format!(
             "Orders finished in the last 30 days: {}, billed {} below their promised {}\n",
             savings.orders,
             display::money(savings.saved_fen),
