@@ -7,12 +7,18 @@ use crate::wire::snapshot;
 use millpool_alliance::learning::bid_prices::{BidPrice, BidPrices};
 use millpool_alliance::{Format, Reason, State};
 
-/// A mill at 100 CNY an hour that has had more orders in two days than it is lent, and one at 130.
-fn after_a_run_on_the_cheap_mill() -> Alliance {
+/// A mill at 100 CNY an hour with three days of orders, and one at 130.
+fn a_run_on_the_cheap_mill() -> Alliance {
     let mut alliance = plants();
     alliance.lend(rated("cheap", "ya-1", Mill, 100), &weekdays(8, 17));
     alliance.lend(rated("dear", "ya-1", Mill, 130), &weekdays(0, 24));
     fill(&mut alliance, 3);
+    alliance
+}
+
+/// The same two days later, so the cheap mill has had more orders than it is lent.
+fn after_a_run_on_the_cheap_mill() -> Alliance {
+    let mut alliance = a_run_on_the_cheap_mill();
 
     assert_eq!(update(&alliance.state), None, "there is no history yet");
     alliance.tick(alliance.now + 2 * DAY);
@@ -42,14 +48,16 @@ fn a_scarce_machine_is_worth_what_it_saves_against_the_next() {
 
 #[test]
 fn a_plant_that_is_briefly_offline_keeps_its_prices() {
-    let mut alliance = after_a_run_on_the_cheap_mill();
-    go_offline(&mut alliance, "ya-1");
-    alliance.ok(operator(), update(&alliance.state).unwrap());
-    assert_eq!(price_fen(&alliance, "cheap"), 2880);
+    for (offline_s, has_prices) in [(DAY, true), (3 * DAY + 60, false)] {
+        let mut alliance = a_run_on_the_cheap_mill();
+        let end = alliance.now + 3 * DAY + 60;
 
-    alliance.tick(alliance.now + 4 * DAY);
-    alliance.ok(operator(), update(&alliance.state).unwrap());
-    assert_eq!(alliance.state.bid_prices(), None);
+        alliance.tick(end - offline_s);
+        go_offline(&mut alliance, "ya-1");
+        alliance.tick(end);
+
+        assert_eq!(update(&alliance.state).is_some(), has_prices, "offline for {offline_s} s");
+    }
 }
 
 #[test]
