@@ -25,6 +25,12 @@ impl State {
         self.orders.open.keys().filter_map(|id| self.bookings().get(id))
     }
 
+    /// The open lots with an operation that has no place, by id.
+    #[doc(hidden)]
+    pub fn unplaced_lots(&self) -> Vec<BookingId> {
+        self.orders.unplaced.keys().copied().collect()
+    }
+
     /// A buyer's bookings, by id, from `from` on.
     pub fn bookings_of(&self, buyer: &PrincipalId, from: BookingId) -> impl Iterator<Item = &Arc<Booking>> {
         let buyer = buyer.clone();

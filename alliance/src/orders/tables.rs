@@ -15,6 +15,8 @@ tables! {
     }
     indexes {
         open: Index<BookingId>,
+        /// The open lots with an operation that has no place.
+        unplaced: Index<BookingId>,
         over: Index<Over>,
         of_buyer: Index<(PrincipalId, BookingId)>,
         /// The first lots that have a reference, by its key and by that of their purchase number.
@@ -40,6 +42,10 @@ fn keys(booking: &Booking) -> impl Iterator<Item = (u64, BookingId)> {
     distinct.filter(|name| !name.is_empty()).map(|name| (reference_key(name), booking.id))
 }
 
+fn is_unplaced(booking: &Booking) -> bool {
+    booking.is_open() && booking.steps.iter().any(|step| step.place.is_none())
+}
+
 impl Tables {
     pub(super) fn unindex_reference(&mut self, booking: &Booking) {
         for key in keys(booking) {
@@ -60,6 +66,14 @@ impl Tables {
         }
     }
 
+    fn index_unplaced(&mut self, old: Option<&Booking>, booking: &Booking) {
+        match (old.is_some_and(is_unplaced), is_unplaced(booking)) {
+            (false, true) => self.unplaced.add(booking.id),
+            (true, false) => self.unplaced.take(&booking.id),
+            _ => {}
+        }
+    }
+
     fn load_booking(&mut self, booking: Arc<Booking>) {
         self.index(None, &booking);
         self.bookings.put(booking.id, booking);
@@ -68,6 +82,7 @@ impl Tables {
     /// Updates the indexes for a booking's new version.
     pub(super) fn index(&mut self, old: Option<&Booking>, booking: &Booking) {
         self.index_reference(old, booking);
+        self.index_unplaced(old, booking);
 
         let id = booking.id;
         let in_work = |b: &Booking| -> Vec<_> { b.in_work().map(|(on, k)| (on.clone(), id, k)).collect() };

@@ -71,6 +71,7 @@ impl<'a> View<'a> {
         // Orders and prices.
         fn bookings() -> &'a Table<BookingId, Arc<Booking>>;
         fn open_bookings() -> impl Iterator<Item = &'a Arc<Booking>>;
+        fn unplaced_lots() -> Vec<BookingId>;
         fn lots(id: &BookingId) -> Vec<Arc<Booking>>;
         fn check_order(order: &Order) -> Result<(), Refusal>;
         fn obstacles(order: &Order, operation: usize) -> Vec<Obstacle>;

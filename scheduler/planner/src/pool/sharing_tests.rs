@@ -9,7 +9,7 @@ use millpool_alliance::line::Station;
 use millpool_alliance::own::{OwnChange, OwnOrder, OwnStep};
 use millpool_alliance::registry::{Machine, MachineClass::Mill, Policy, Role};
 use millpool_alliance::sample::*;
-use millpool_alliance::{Caller, Command, MemberId, Objective, PlantId, Window};
+use millpool_alliance::{BookingId, Caller, Command, MemberId, Objective, PlantId, Window};
 use std::sync::Arc;
 
 const MACHINES: [&str; 2] = ["m1", "m2"];
@@ -154,4 +154,24 @@ fn copies_at_remembered_cuts_have_the_calendars_of_new_pools() {
         }
     }
     assert!(changed > 30, "{changed}");
+}
+
+#[test]
+fn a_cleared_machine_is_used_again_until_other_work_may_move() {
+    let pool = Run::new(0).unshared_pool();
+    let source = pool.source(0);
+    let cleared = |frozen, unplaced: &[BookingId]| {
+        source.cleared(frozen, unplaced, || Arc::new(source.with_station(source.station.clone())))
+    };
+    let frozen = Window::new(EIGHT, EIGHT + HOUR);
+    let unplaced = [BookingId::numbered(1)];
+
+    let first = cleared(frozen, &[]);
+    assert!(Arc::ptr_eq(&first, &cleared(frozen, &[])));
+
+    let second = cleared(frozen, &unplaced);
+    assert!(!Arc::ptr_eq(&first, &second));
+
+    let third = cleared(Window::new(EIGHT, EIGHT + 2 * HOUR), &unplaced);
+    assert!(!Arc::ptr_eq(&second, &third));
 }

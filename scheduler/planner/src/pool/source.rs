@@ -6,7 +6,7 @@ use crate::view::View;
 use millpool_alliance::line::{Occupation, Phase, Station};
 use millpool_alliance::own::Held;
 use millpool_alliance::window::ceil_tick;
-use millpool_alliance::{Booking, Window, Windows};
+use millpool_alliance::{BookingId, Window, Windows};
 use std::sync::{Arc, Mutex, PoisonError};
 
 pub(crate) struct Source {
@@ -34,8 +34,7 @@ struct Opened {
 
 struct Cleared {
     frozen: Window,
-    /// Holding them keeps their addresses from being reused.
-    lots: Vec<Arc<Booking>>,
+    unplaced: Vec<BookingId>,
     /// None if no work can move.
     source: Option<Arc<Source>>,
 }
@@ -99,18 +98,15 @@ impl Source {
         source
     }
 
-    /// The same without its movable work, as `clear` gives it. The result is reused while the
-    /// `frozen` time and the `lots` behind it are unchanged.
+    /// The same without its movable work, as `clear` gives it. Besides the schedule, only the
+    /// `frozen` time and the `unplaced` lots decide what may move, so the result holds until they change.
     pub(crate) fn cleared(
         self: &Arc<Self>,
         frozen: Window,
-        lots: &[&Arc<Booking>],
+        unplaced: &[BookingId],
         clear: impl Fn() -> Arc<Source>,
     ) -> Arc<Source> {
-        let is_current = |cleared: &&Cleared| {
-            let addresses = lots.iter().map(|lot| Arc::as_ptr(lot));
-            cleared.frozen == frozen && cleared.lots.iter().map(Arc::as_ptr).eq(addresses)
-        };
+        let is_current = |cleared: &&Cleared| cleared.frozen == frozen && cleared.unplaced == unplaced;
 
         let mut last = self.cleared.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(cleared) = last.as_ref().filter(is_current) {
@@ -122,7 +118,7 @@ impl Source {
         let source = clear();
         *last = Some(Cleared {
             frozen,
-            lots: lots.iter().copied().cloned().collect(),
+            unplaced: unplaced.to_vec(),
             source: Some(source.clone()).filter(|source| !Arc::ptr_eq(source, self)),
         });
         source

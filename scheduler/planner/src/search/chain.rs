@@ -66,12 +66,6 @@ impl<'a> Movable<'a> {
         Window::new(self.state.now(), self.unfrozen_from(pool, m))
     }
 
-    /// The lots on a machine, movable or not.
-    pub(super) fn lots_on(&self, pool: &Pool, m: usize) -> Vec<&'a Arc<Booking>> {
-        let operations = pool.to_come(m).1.iter().filter_map(Occupation::operation);
-        operations.filter_map(|(id, _)| self.state.bookings().get(&id)).collect()
-    }
-
     fn unfrozen_from(&self, pool: &Pool, m: usize) -> i64 {
         self.state.frozen_until(pool.station(m)).max(new_work_from(self.state, pool.station(m)))
     }

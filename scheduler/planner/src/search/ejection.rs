@@ -10,6 +10,7 @@ use super::option::PlacementOption;
 use super::request::Context;
 use super::trial_pool::{Attempt, TrialPool};
 use crate::pool::{PoolCopy, Source};
+use millpool_alliance::BookingId;
 use millpool_alliance::line::{Occupation, Station};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -43,8 +44,9 @@ impl<'a> Ejector<'a> {
 
         let ejector =
             Ejector { context, pool: context.pool.copy(), movable, level: 0, failures: 0, wasted: 0 };
+        let unplaced = context.state.unplaced_lots();
         for m in trial.machines.clone() {
-            trial.set_schedule(m, memo.cleared(m, || ejector.first_cleared(m)));
+            trial.set_schedule(m, memo.cleared(m, || ejector.first_cleared(m, &unplaced)));
         }
         Some(ejector)
     }
@@ -100,15 +102,14 @@ impl<'a> Ejector<'a> {
     }
 
     /// [`Ejector::cleared`] before any round has failed, which most searches can share.
-    fn first_cleared(&self, m: usize) -> Arc<Source> {
+    fn first_cleared(&self, m: usize, unplaced: &[BookingId]) -> Arc<Source> {
         if !self.movable.pinned.is_empty() {
             return self.cleared(m);
         }
 
         let pool = self.context.pool;
         let frozen = self.movable.frozen(pool, m);
-        let lots = self.movable.lots_on(pool, m);
-        pool.source(m).cleared(frozen, &lots, || self.cleared(m))
+        pool.source(m).cleared(frozen, unplaced, || self.cleared(m))
     }
 
     /// A machine without its movable work.
