@@ -18,8 +18,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// What the machines have completed so far.
 #[derive(Clone, Default)]
 pub(super) struct Floor {
-    /// Work at nominal speed, seconds.
-    pub(super) standard_s: i64,
+    /// Work at nominal speed by the time of its finish, seconds.
+    standard_s_by_end: BTreeMap<i64, i64>,
     /// Machine time with changeovers, seconds.
     pub(super) busy_s: i64,
     /// Cost of changeovers beyond those in each booking, fen: a displaced operation can leave its changeover behind.
@@ -43,6 +43,11 @@ struct Run {
 }
 
 impl Floor {
+    /// The work that was finished in a period, at nominal speed.
+    pub(super) fn standard_s_in(&self, period: Window) -> i64 {
+        self.standard_s_by_end.range(period.start..=period.end).map(|(_, seconds)| seconds).sum()
+    }
+
     /// Adjusts running operations to their machines' open time. Call it after a change of the
     /// state, before time passes.
     pub(super) fn reconcile(&mut self, state: &State) {
@@ -153,7 +158,7 @@ impl Floor {
             let Run { start, stated_s, real } = self.runs.remove(&(booking, operation))?;
             let measured_s = real.map_or(stated_s, |real| real.measured_s());
             self.worked.push((station.id().clone(), Window::new(start, at)));
-            self.standard_s += standard_s(&lot.order, operation as usize);
+            *self.standard_s_by_end.entry(at).or_default() += standard_s(&lot.order, operation as usize);
             self.busy_s += measured_s;
             Happening::Finished {
                 booking,

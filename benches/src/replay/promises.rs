@@ -75,8 +75,8 @@ pub(crate) fn run(args: &Args, weeks: i64) -> anyhow::Result<Vec<Row>> {
     args.destination.print(row::NOTES);
     for (index, row) in rows.iter().enumerate() {
         args.destination.print(format!("Row {}: {}", index + 1, row.totals.causes()));
-        if let Some(money) = row.totals.money() {
-            args.destination.print(format!("Row {}: {money}", index + 1));
+        for line in row.totals.money().into_iter().chain(row.totals.solves()) {
+            args.destination.print(format!("Row {}: {line}", index + 1));
         }
     }
     check_targets(args, &mut rows);

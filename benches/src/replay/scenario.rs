@@ -49,8 +49,15 @@ pub(super) struct Scenario {
     /// Each machine's offer without its exceptions.
     pub(super) shifts: BTreeMap<MachineId, Offer>,
     alliance: Alliance,
-    staffed_s: i64,
-    own_s: i64,
+    /// Each machine's staffed time that its plant does not need.
+    lent: Vec<Windows>,
+}
+
+/// The time of all machines in a period, seconds.
+pub(super) struct Hours {
+    pub(super) staffed_s: i64,
+    /// What the plants' own work takes of it, at stated times.
+    pub(super) own_s: i64,
 }
 
 impl Scenario {
@@ -75,11 +82,10 @@ impl Scenario {
             own_jobs: Vec::new(),
             shifts: BTreeMap::new(),
             alliance: alliance.clone(),
-            staffed_s: 0,
-            own_s: 0,
+            lent: Vec::new(),
         };
         let mut random = StdRng::seed_from_u64(!seed);
-        scenario.count_hours(&alliance)?;
+        scenario.read_shifts(&alliance)?;
         scenario.draw_breakdowns(&mut random, BREAKDOWN_DAYS, period.end);
         scenario.draw_orders(&mut random, &alliance, demand)?;
         Ok(scenario)
@@ -126,7 +132,15 @@ impl Scenario {
 
     /// Own work plus `work_s`, as a percentage of the staffed hours.
     pub(super) fn utilisation(&self, work_s: i64) -> f64 {
-        percent(self.own_s + work_s, self.staffed_s)
+        let hours = self.hours_in(self.period);
+        percent(hours.own_s + work_s, hours.staffed_s)
+    }
+
+    pub(super) fn hours_in(&self, period: Window) -> Hours {
+        let staffed_s = self.shifts.values().map(|shift| open_s(&shift.open, period)).sum();
+        let lent_s: i64 = self.lent.iter().map(|lent| open_s(lent, period)).sum();
+
+        Hours { staffed_s, own_s: staffed_s - lent_s }
     }
 
     /// When the last machine closes.
@@ -134,15 +148,14 @@ impl Scenario {
         self.period.end + DRAIN_DAYS * DAY_S
     }
 
-    fn count_hours(&mut self, alliance: &Alliance) -> Result<(), Refusal> {
+    fn read_shifts(&mut self, alliance: &Alliance) -> Result<(), Refusal> {
         for offer in &alliance.offers {
             let mut lent = registry::read_offer(offer.clone())?;
             let mut staffed = Offer { except: Vec::new(), ..lent.clone() };
             lent.expand(TIME_ZONE)?;
             staffed.expand(TIME_ZONE)?;
-            let staffed_s = open_s(&staffed.open, self.period);
-            self.staffed_s += staffed_s;
-            self.own_s += staffed_s - open_s(&lent.open, self.period);
+
+            self.lent.push(lent.open);
             self.shifts.insert(staffed.machine.clone(), staffed);
         }
         Ok(())
@@ -164,7 +177,7 @@ impl Scenario {
     }
 
     fn draw_orders(&mut self, random: &mut StdRng, alliance: &Alliance, demand: u32) -> Result<(), Refusal> {
-        let mut left_s = self.staffed_s * i64::from(demand) / 100;
+        let mut left_s = self.hours_in(self.period).staffed_s * i64::from(demand) / 100;
         // One wish per hour is more than enough: the average order takes about five.
         for wish in wishes(alliance, 1 + left_s as usize / 3600) {
             let at = floor_tick(random.random_range(self.period.start..self.period.end));

@@ -77,7 +77,7 @@ pub(super) struct Simulation<'a> {
     /// The time spent on repairs of own and pool work, with their log entries.
     pub(super) repair_time: Duration,
     pool: Pool,
-    optimiser: Optimiser,
+    pub(super) optimiser: Optimiser,
     rounds: usize,
     own_repairs: Repairs,
     lapsed: repair::LapsedOffers,
@@ -101,7 +101,7 @@ pub(super) fn run(scenario: &Scenario, policy: Policy) -> anyhow::Result<(Measur
     let kept = completed(&state).filter(|booking| booking.lateness_s() == Some(0)).count();
     let cost_fen: i64 = completed(&state).map(|booking| state.cost_of(booking, 0)).sum();
     let measures = Measures {
-        utilisation: scenario.utilisation(in_period.standard_s),
+        utilisation: scenario.utilisation(in_period.standard_s_in(scenario.period)),
         busy: Some(scenario.utilisation(in_period.busy_s)),
         accepted: percent(accepted, scenario.orders.len() as i64),
         promises_kept: Some(percent(kept as i64, accepted)),

@@ -14,6 +14,7 @@ Overrun is free. Bought and rescue are paid overtime and its premiums, summed ov
 Correction is the mean of the seeds' final correction_permille. Matched is first come, first served with the reserve shown.
 Finish is the time from a booking to its last finish. Moves are those of 30 minutes or more, or to another machine, per operation.
 New turns are moves to another machine, or to another position among a machine's pool work, per operation.
+Utilisation is own work and finished pool work at stated times, without changeovers, per staffed hour of the measured weeks.
 Repair is the time spent on repairs. SE is the standard error over the seeds; that of the cost includes the penalty.";
 
 /// The headings before the measures, padded to their longest values.

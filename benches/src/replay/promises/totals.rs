@@ -10,7 +10,7 @@ use crate::replay::{cny_per_hour, percent};
 use anyhow::Context as _;
 use millpool_alliance::{Booking, State, Status, Window};
 use millpool_demo::alliance::DAY_S;
-use millpool_scheduler_planner::optimise::Proofs;
+use millpool_scheduler_planner::optimise::{Proofs, Tally};
 use millpool_solver::ProofStatus;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -63,8 +63,14 @@ pub(super) struct Totals {
     /// The solver's lower bound on that money, with `--bound`.
     pub(super) bound_fen: Option<i64>,
     standard_s: i64,
+    /// The machines' staffed time in the measured weeks.
+    staffed_s: i64,
+    /// The own work of those weeks and the pool work that was finished in them, at stated times.
+    utilised_s: i64,
     /// Percent, of each round with a bound, sorted.
     gaps: Vec<f64>,
+    plant_solves: Solves,
+    repair_solves: Solves,
     plant_days: i64,
     plant_days_proven: i64,
     /// CNY per standard hour.
@@ -96,6 +102,31 @@ struct Overtime {
     premium_fen: i64,
 }
 
+/// The rounds' integer programs of one kind.
+#[derive(Debug, Default, Serialize)]
+struct Solves {
+    count: u64,
+    improvements: u64,
+    saved_fen: i64,
+    seconds: f64,
+}
+
+impl Solves {
+    fn add(&mut self, tally: Tally) {
+        self.count += tally.solves;
+        self.improvements += tally.improvements;
+        self.saved_fen += tally.saved_fen;
+        self.seconds += tally.elapsed.as_secs_f64();
+    }
+
+    fn summary(&self) -> String {
+        let Solves { count, improvements, saved_fen, seconds } = self;
+        let saved_cny = saved_fen / 100;
+
+        format!("{improvements} of {count} changed the plan, by {saved_cny} CNY of score, in {seconds:.0} s")
+    }
+}
+
 impl Totals {
     /// Adds a finished simulation.
     pub(super) fn add(&mut self, scenario: &Scenario, simulation: &Simulation<'_>) -> anyhow::Result<()> {
@@ -103,6 +134,9 @@ impl Totals {
         self.correction_permille_by_seed
             .extend(simulation.state.learned_risks().map(|risks| risks.correction_permille as f64));
         self.repair_s += simulation.repair_time.as_secs_f64();
+        self.plant_solves.add(simulation.optimiser.tallies().plants);
+        self.repair_solves.add(simulation.optimiser.tallies().repairs);
+        self.add_utilisation(scenario, simulation);
         self.add_own_work(scenario, simulation);
         self.add_bookings(simulation, scenario.measured)
     }
@@ -112,6 +146,13 @@ impl Totals {
         self.plant_days += plants.len() as i64;
         self.plant_days_proven +=
             plants.iter().filter(|proof| proof.status == ProofStatus::Optimal).count() as i64;
+    }
+
+    fn add_utilisation(&mut self, scenario: &Scenario, simulation: &Simulation<'_>) {
+        let hours = scenario.hours_in(scenario.measured);
+
+        self.staffed_s += hours.staffed_s;
+        self.utilised_s += hours.own_s + simulation.floor.standard_s_in(scenario.measured);
     }
 
     fn add_own_work(&mut self, scenario: &Scenario, simulation: &Simulation<'_>) {
@@ -304,6 +345,17 @@ impl Totals {
         })
     }
 
+    /// What the integer program has achieved, if it ran.
+    pub(super) fn solves(&self) -> Option<String> {
+        if self.plant_solves.count + self.repair_solves.count == 0 {
+            return None;
+        }
+
+        let plants = self.plant_solves.summary();
+        let repairs = self.repair_solves.summary();
+        Some(format!("integer programs for plants' next days: {plants}; for late bookings: {repairs}"))
+    }
+
     /// The money paid, CNY per standard hour.
     pub(super) fn paid(&self) -> Option<f64> {
         self.per_hour(self.cost_fen - self.penalty_fen)
@@ -324,7 +376,7 @@ impl Totals {
     }
 
     /// The table's columns.
-    pub(super) fn columns(&self) -> [(&'static str, Option<f64>); 28] {
+    pub(super) fn columns(&self) -> [(&'static str, Option<f64>); 29] {
         let corrections = &self.correction_permille_by_seed;
         let correction =
             (!corrections.is_empty()).then(|| corrections.iter().sum::<f64>() / corrections.len() as f64);
@@ -357,6 +409,7 @@ impl Totals {
             ("own SE", standard_error(&self.own_on_time_by_seed)),
             ("cost SE", standard_error(&self.cost_by_seed).filter(|_| self.accepted > 0)),
             ("new turns", self.new_turns_each()),
+            ("utilisation %", share(self.utilised_s, self.staffed_s)),
         ]
     }
 }

@@ -8,6 +8,30 @@ use std::time::Duration;
 /// Longest solve of one part. The process waits for it at shutdown.
 pub(super) const PART_LIMIT: Duration = Duration::from_secs(1);
 
+/// What the exact solves of one kind have achieved.
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct Tally {
+    /// Models solved.
+    pub solves: u64,
+    /// Those that changed the plan.
+    pub improvements: u64,
+    /// By how much they lowered its score, fen.
+    pub saved_fen: i64,
+    /// The time that they took.
+    pub elapsed: Duration,
+}
+
+/// The exact solves of all rounds so far.
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct Tallies {
+    /// Of a plant's next day.
+    pub plants: Tally,
+    /// Of a late booking.
+    pub repairs: Tally,
+}
+
 /// Improves one plan part by part.
 pub(super) struct Refinement<'a> {
     problem: &'a Problem,
@@ -31,19 +55,20 @@ impl<'a> Refinement<'a> {
     }
 
     /// Solves each plant's next day.
-    pub(super) fn solve_plants(&mut self, plan: &mut solver::Plan) {
+    pub(super) fn solve_plants(&mut self, plan: &mut solver::Plan, tally: &mut Tally) {
         let Problem { instance, day_end, .. } = self.problem;
         self.each(
             &mut Vec::from_iter(0..instance.shop.plants.len()),
             plan,
             instance,
+            tally,
             |exact, plant, options| exact.plant(plant, *day_end, options),
         );
     }
 
     /// Brings one late booking back within its promise by moving other work within theirs, and returns whether it did. The next
     /// round sees the restored promise as a deadline, and repairs another.
-    pub(super) fn repair(&mut self, plan: &mut solver::Plan) -> bool {
+    pub(super) fn repair(&mut self, plan: &mut solver::Plan, tally: &mut Tally) -> bool {
         let mut has_repaired = false;
         let (late, mut instance) = (&self.problem.late, std::borrow::Cow::Borrowed(&self.problem.instance));
         for &(job, by) in late {
@@ -52,7 +77,7 @@ impl<'a> Refinement<'a> {
                 instance.to_mut().jobs[job].deadline = Some(by);
             }
         }
-        self.each(&mut late.clone(), plan, &instance, |exact, (job, by), options| {
+        self.each(&mut late.clone(), plan, &instance, tally, |exact, (job, by), options| {
             let proof = if has_repaired { None } else { exact.expedite(job, by, options) };
             proof.inspect(|proof| has_repaired = proof.better.is_some())
         });
@@ -65,6 +90,7 @@ impl<'a> Refinement<'a> {
         parts: &mut [P],
         plan: &mut solver::Plan,
         instance: &solver::Instance,
+        tally: &mut Tally,
         mut solve: impl FnMut(&solver::Exact<'_>, P, &solver::Options) -> Option<solver::Proof>,
     ) {
         parts.rotate_left(self.options.seed as usize % parts.len().max(1));
@@ -81,9 +107,13 @@ impl<'a> Refinement<'a> {
             };
             let Some(proof) = proof else { continue };
             left = left.saturating_sub(proof.elapsed);
+            tally.elapsed += proof.elapsed;
+            tally.solves += u64::from(proof.status != solver::ProofStatus::TooLarge);
             self.report.solves += u64::from(proof.status != solver::ProofStatus::TooLarge);
             self.report.errors.extend(proof.error);
             if let Some(better) = proof.better {
+                tally.improvements += 1;
+                tally.saved_fen += proof.saving.max(0);
                 self.report.improvements += 1;
                 self.report.saved += proof.saving.max(0);
                 (*plan, exact) = (better, None);

@@ -17,6 +17,8 @@ mod proofs;
 mod tests;
 mod trial;
 
+#[doc(hidden)]
+pub use exact::{Tallies, Tally};
 pub use export::Export;
 pub use optimiser::Optimiser;
 pub use pending::Pending;

@@ -1,6 +1,6 @@
 //! The optimiser: one search per round, and the state that carries over to the next.
 
-use super::exact::Refinement;
+use super::exact::{Refinement, Tallies};
 use super::penalty::MovePenalty;
 use super::{Pending, Problem, SAVING_MIN_FEN};
 use millpool_alliance::TICK_S;
@@ -12,6 +12,7 @@ pub struct Optimiser {
     warm: solver::WarmStart,
     penalty: MovePenalty,
     rounds: u64,
+    tallies: Tallies,
     /// Whether the last round found a repair, whose cost its figures do not include.
     pub(crate) has_repaired: bool,
 }
@@ -38,9 +39,9 @@ impl Optimiser {
         let mut solution = solved.inspect_err(|_| problem.log_flaws())?;
         let mut report = solver::MilpReport::default();
         let mut refinement = Refinement::new(problem, options, &mut report);
-        refinement.solve_plants(&mut solution.plan);
+        refinement.solve_plants(&mut solution.plan, &mut self.tallies.plants);
         solution.cost = solution.plan.objective.unwrap_or(solution.cost);
-        self.has_repaired = refinement.repair(&mut solution.plan);
+        self.has_repaired = refinement.repair(&mut solution.plan, &mut self.tallies.repairs);
         record(&report);
         let mut found = problem.figures(&solution);
         found.cost_fen = found.cost_fen.min(found.cost_before_fen);
@@ -60,6 +61,12 @@ impl Optimiser {
             "plan found"
         );
         Ok(Pending::new(groups, found, problem.plan_revision, seed))
+    }
+
+    /// For benchmarks.
+    #[doc(hidden)]
+    pub fn tallies(&self) -> Tallies {
+        self.tallies
     }
 
     /// Whether the next round has another move penalty, and so may succeed where the last one did not.
