@@ -276,6 +276,7 @@ pub enum PolicyCommand {
     /// Replace the policy with the contents of a file
     #[command(after_help = "\
 A saved policy, which has a revision, is restored whole: settings that it leaves out are turned off.
+It is refused if the policy has changed since, unless --expected-revision gives the current revision.
 
 Example:
   millpool policy get --json | jq .policy > policy.json
@@ -367,16 +368,16 @@ pub async fn policy(command: &PolicyCommand, context: &mut Context<'_>) -> Resul
                 return Err(Failure::Usage("give the new policy with --file FILE".to_owned()));
             };
             let (request_id, clock) = context.request(&args.repeat);
-            let policy = super::policy_setting::read_file(path, &clock)?;
-            let revision = match policy.revision {
-                0 => client.get_policy(Default::default()).await?.policy.unwrap_or_default().revision,
-                saved => saved,
+            let file = super::policy_setting::read_file(path, &clock)?;
+            let revision = match file.saved_revision {
+                Some(saved) => saved,
+                None => client.get_policy(Default::default()).await?.policy.unwrap_or_default().revision,
             };
 
             let request = PutPolicyRequest {
                 request_id,
                 expected_revision: args.expected(revision),
-                policy: Some(policy),
+                policy: Some(file.policy),
             };
             let answer = client.put_policy(request).await?;
             context

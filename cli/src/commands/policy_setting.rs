@@ -74,19 +74,28 @@ impl Setting {
     }
 }
 
+/// What `policy put` reads.
+pub(super) struct PolicyFile {
+    pub(super) policy: Policy,
+    /// None if it was written by hand. A policy that was never changed has revision 0.
+    pub(super) saved_revision: Option<u64>,
+}
+
 /// Reads a policy. A file with a revision was saved, and any other was written by hand.
-pub(super) fn read_file(path: &Path, clock: &Clock) -> Result<Policy, Failure> {
+pub(super) fn read_file(path: &Path, clock: &Clock) -> Result<PolicyFile, Failure> {
     let content = json::file(path)?;
     // `policy get --json` prints the whole response.
     let content = content.get("policy").cloned().unwrap_or(content);
     let is_saved = content.get("revision").is_some();
-    let mut policy =
+    let mut policy: Policy =
         json::read("Policy", content, clock).map_err(|why| format!("--file {}: {why}", path.display()))?;
 
     if is_saved {
         state_what_is_off(&mut policy);
     }
-    Ok(policy)
+
+    let saved_revision = is_saved.then_some(policy.revision);
+    Ok(PolicyFile { policy, saved_revision })
 }
 
 /// A saved policy leaves out the settings that were off, and the server keeps what a request leaves out. So restoring one must

@@ -7,6 +7,7 @@ mod jobs;
 mod month_end;
 mod overtime;
 mod parts;
+mod policy;
 mod slots;
 mod supplies;
 mod trust;
