@@ -7,6 +7,7 @@ mod learning;
 mod outcomes;
 mod parts;
 mod statements;
+mod untracked;
 
 use crate::harness::*;
 use crate::http::*;

@@ -119,4 +119,6 @@ event-timed-out = No answer in time: { $outcome }
 event-remake-pending = The remake cannot be planned yet; the pieces are credited, and the buyer orders it from the to-do list
 accepted-no-fixed-price = a fixed price is for an answer or a counter on an order under fair outcomes, and not for a remake. Leave it empty
 accepted-if-confirmed-piece-price = { MONEY($fen) } a piece is far from the { MONEY($by_use_fen) } that a piece costs at your rates. Check for a typing error
+accepted-confirmed-for-steps = order { $value } is only held; its buyer must confirm it first
+accepted-tracked-booking = order { $value } was not confirmed under the fulfilment rules, so it has no steps or messages. The plant can still report its work. The operator can turn the rules on for new orders
 accepted-step-subject = subject_id is missing; take it from a to-do line, or give the id of a job, transfer or lot

@@ -119,4 +119,6 @@ event-timed-out = 超时未处理：{ $outcome }
 event-remake-pending = 补做暂时无法排产；已先行退款，请需求方稍后在待办中发起补做
 accepted-no-fixed-price = 固定单价仅适用于公平处理规则下订单的报价或议价，不适用于补做。请留空
 accepted-if-confirmed-piece-price = 单价 { MONEY($fen) } 与按本厂费率算出的 { MONEY($by_use_fen) } 相差很大，请核对是否输错
+accepted-confirmed-for-steps = 订单{ $value }仅为预留，请需求方先确认订单
+accepted-tracked-booking = 订单{ $value }未按履约规则确认，因此不能办理履约步骤或留言。工厂仍可报工；运营方启用履约规则后，新订单即可使用这些功能
 accepted-step-subject = 缺少 subject_id，请填写待办事项中的 subject_id，或任务、转运、批次的编号

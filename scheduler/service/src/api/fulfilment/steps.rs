@@ -150,6 +150,44 @@ fn missing_subject(state: &State, caller: &Caller, booking: BookingId) -> Option
     Some(Refusal::of_field(Reason::UnknownId, "subject_id", 0, accepted))
 }
 
+/// Says why a booking that the caller may see has no steps. The state machine would call it unknown.
+pub(crate) async fn refuse_untracked(core: &Core, caller: &Caller, id: BookingId) -> Result<(), Status> {
+    if core.applied().traveller(id).is_some() {
+        return Ok(());
+    }
+
+    // Its confirmation may not be applied here yet.
+    core.linearize().await?;
+    match untracked_refusal(&core.applied(), caller, id) {
+        Some(refusal) => Err(refused(&refusal)),
+        None => Ok(()),
+    }
+}
+
+/// None if the booking has steps, or if the caller must not learn that it exists.
+fn untracked_refusal(state: &State, caller: &Caller, id: BookingId) -> Option<Refusal> {
+    let booking = view::fulfilment(state, caller, id)?;
+    if state.traveller(id).is_some() {
+        return None;
+    }
+
+    let is_held = booking.status() == v1::BookingStatus::Held;
+    let accepted = if is_held && state.policy().fulfilment.is_some() {
+        msg!(
+            "accepted-confirmed-for-steps",
+            "a confirmed booking; this one is only held, so its buyer must confirm it first"
+        )
+    } else {
+        msg!(
+            "accepted-tracked-booking",
+            "a booking that was confirmed under the fulfilment rules; this one was not, so it has no steps or messages. \
+             Report its work with 'millpool report'. The operator turns the rules on for new bookings with \
+             'millpool policy preset recommended'"
+        )
+    };
+    Some(Refusal::of_field(Reason::UnknownId, "booking_id", id, accepted))
+}
+
 pub(crate) async fn act(
     core: Core,
     caller: Caller,
@@ -161,6 +199,7 @@ pub(crate) async fn act(
 
     let lacks_subject = request.subject_id == 0;
     let step = read_step(&core, &caller, request).await?;
+    refuse_untracked(&core, &caller, id).await?;
     if lacks_subject && let Some(refusal) = missing_subject(&core.applied(), &caller, id) {
         return Err(refused(&refusal));
     }
