@@ -14,6 +14,16 @@ import { billingService } from './api';
 import { sum } from './money';
 
 const BARS_MAX = 20;
+/** A share of less available time says nothing about a month. */
+const AVAILABLE_MIN_S = 3600;
+
+/** NaN, which shows as a dash, while too little time was available. */
+function share(machines: MachineIncome[], part: 'ownS' | 'sharedS'): number {
+  const availableS = Number(sum(machines, (row) => row.availableS));
+  if (availableS < AVAILABLE_MIN_S) return NaN;
+
+  return Number(sum(machines, (row) => row[part])) / availableS;
+}
 
 function Incomes({ income: { machines, totalFen } }: { income: GetMachineIncomeResponse }): ReactNode {
   const [t, format] = [useT(), useFormat()];
@@ -21,8 +31,6 @@ function Incomes({ income: { machines, totalFen } }: { income: GetMachineIncomeR
   const rows = machines.slice().sort((a, b) => Number(b.incomeFen - a.incomeFen));
   const nameOf = ({ name, machineId }: MachineIncome): string => name || machineId;
   const hours = (some: MachineIncome[]): string => format.number(Number(sum(some, (row) => row.chargedS)) / 3600, 1);
-  const share = (some: MachineIncome[], part: 'ownS' | 'sharedS'): number =>
-    Number(sum(some, (row) => row[part])) / Number(sum(some, (row) => row.availableS));
   const [own, gained, charged] = [t('Own work', '自用利用率'), t('Gained', '共享提升'), t('Hours charged', '计费工时')];
   const figure = (title: string, show: (some: MachineIncome[]) => string, isExtra = false): Column<MachineIncome> => ({
     title,
@@ -74,8 +82,8 @@ function Incomes({ income: { machines, totalFen } }: { income: GetMachineIncomeR
       <Section
         title={title}
         hint={t(
-          'Utilisation is a share of the time that a machine was lent or switched on. Own work counts only where an agent reports it.',
-          '利用率以设备的共享或开机时间为基数；自用时间仅在接入采集代理后才能统计。',
+          'Utilisation is a share of the time that a machine was lent or switched on. Own work counts only where an agent reports it. Running work counts before it is charged.',
+          '利用率以设备的共享或开机时间为基数；自用时间仅在接入采集代理后才能统计。在制任务计入利用率，但尚未计费。',
         )}
       >
         {before + gain > 0 && <Chart option={option} label={title} height={80 + 30 * bars.length} />}

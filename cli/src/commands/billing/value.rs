@@ -2,14 +2,20 @@
 
 use super::MonthArgs;
 use crate::commands::{Context, put::set};
-use crate::display::{amount, grouped, money, percent, share};
+use crate::display::{amount, duration, grouped, money, percent, share};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
 use crate::parse::{self, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
-    CompareOwnershipRequest, CompareOwnershipResponse, GetMachineIncomeRequest, RateSource,
+    CompareOwnershipRequest, CompareOwnershipResponse, GetMachineIncomeRequest, MachineIncome, RateSource,
 };
+
+/// A share of less available time says nothing about a month.
+const AVAILABLE_MIN_S: i64 = 3600;
+
+const GAINED_NOTE: &str =
+    "GAINED is SHARED over AVAILABLE so far. It includes running work, which is not charged yet.";
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum ValueCommand {
@@ -42,21 +48,41 @@ async fn income(args: &IncomeArgs, context: &mut Context<'_>) -> Result<(), Fail
     };
     let income = context.client()?.get_machine_income(request).await?;
     context.output.answer("GetMachineIncomeResponse", &income, |output| {
-        let mut sheet =
-            Sheet::new(&["MACHINE", "NAME", ">INCOME", ">HOURS CHARGED", ">OWN UTILISATION", ">GAINED"]);
+        let mut sheet = Sheet::new(&[
+            "MACHINE",
+            "NAME",
+            ">INCOME",
+            ">HOURS CHARGED",
+            ">OWN UTILISATION",
+            ">GAINED",
+            ">SHARED",
+            ">AVAILABLE",
+        ]);
         for machine in &income.machines {
-            sheet.row([
-                machine.machine_id.clone(),
-                machine.name.clone(),
-                money(machine.income_fen),
-                format!("{:.1}", machine.charged_s as f64 / 3600.0),
-                share(machine.own_s, machine.available_s),
-                share(machine.shared_s, machine.available_s),
-            ]);
+            sheet.row(income_row(machine));
         }
         output.sheet(&sheet)?;
+
+        output.line(GAINED_NOTE)?;
         Ok(output.line(format!("Net income in {}: {}", income.month, money(income.total_fen)))?)
     })
+}
+
+fn income_row(machine: &MachineIncome) -> [String; 8] {
+    [
+        machine.machine_id.clone(),
+        machine.name.clone(),
+        money(machine.income_fen),
+        format!("{:.1}", machine.charged_s as f64 / 3600.0),
+        utilisation(machine.own_s, machine.available_s),
+        utilisation(machine.shared_s, machine.available_s),
+        duration(machine.shared_s),
+        duration(machine.available_s),
+    ]
+}
+
+fn utilisation(used_s: i64, available_s: i64) -> String {
+    if available_s < AVAILABLE_MIN_S { "–".to_owned() } else { share(used_s, available_s) }
 }
 
 /// Compare the cost of a shared five-axis hour with owning the machine.
@@ -166,4 +192,18 @@ fn print_comparison(result: &CompareOwnershipResponse, output: &mut Output) -> R
         ))?;
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn utilisation_needs_an_hour_and_comes_with_its_times() {
+        let just_started = MachineIncome { shared_s: 4, available_s: 4, ..Default::default() };
+        assert_eq!(income_row(&just_started)[3..], ["0.0", "–", "–", "4 s", "4 s"]);
+
+        let running = MachineIncome { own_s: 900, shared_s: 1800, available_s: 3600, ..Default::default() };
+        assert_eq!(income_row(&running)[3..], ["0.0", "25.0 %", "50.0 %", "30 min", "1 h"]);
+    }
 }
