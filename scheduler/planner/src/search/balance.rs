@@ -11,7 +11,7 @@ use crate::cost::prices::{BID_RAMP_S, EJECTION_FEN, SUB_LOT_FEN};
 use crate::cost::{machine_time_fen, risk_fen, wait_fen, wait_fen_per_tick};
 use crate::pool::{Pool, reserve};
 use crate::view::View;
-use millpool_alliance::line::{Occupation, Station};
+use millpool_alliance::line::{Occupation, Phase, Station};
 use millpool_alliance::{MachineId, TICK_S, Window};
 use millpool_solver::{self as solver, Job, Placement, TimePrices};
 
@@ -137,7 +137,12 @@ fn follower_changeover_s(option: &PlacementOption, station: &Station, family: &s
 
 fn has_open_work(state: View<'_>, machine: &MachineId) -> bool {
     let Some(station) = state.stations().get(machine) else { return false };
-    let has_pool_work = station.line.last().is_some_and(|work| work.end > state.now());
+    let has_pool_work = station.line.iter().rev().any(|work| is_open(work, state.now()));
 
     has_pool_work || state.own_line(station).is_some_and(|line| !line.is_empty())
+}
+
+/// Finished work stays in its line until the next tick.
+fn is_open(work: &Occupation, now: i64) -> bool {
+    work.phase != Phase::Done && work.end > now
 }

@@ -67,6 +67,28 @@ fn nobody_pays_more_in_an_empty_pool() {
 }
 
 #[test]
+fn finished_work_is_no_queue() {
+    for (is_finished, machine) in [(false, "sooner"), (true, "cheap")] {
+        let mut alliance = plants();
+        let shifts = [(time(1, 8), time(1, 10)), (time(4, 8), time(4, 17))];
+        alliance.lend(rated("cheap", "ya-1", Mill, 100), &shifts);
+        alliance.lend(rated("sooner", "ya-1", Mill, 110), &weekdays(8, 17));
+
+        let first = alliance.book(pieces(1, time(30, 17)), &[("cheap", time(1, 8))]);
+        at(&mut alliance, time(1, 8), "cheap", started(&first, 0));
+        if is_finished {
+            at(&mut alliance, time(1, 9) - 30, "cheap", finished(&first, 0));
+        }
+
+        // In both cases, the first job's place has not ended.
+        assert!(alliance.station("cheap").line[0].end > alliance.state.now());
+
+        let id = place_balanced(&mut alliance, &pieces(4, time(30, 17)));
+        assert_eq!(machine_of(&alliance, id), machine, "finished: {is_finished}");
+    }
+}
+
+#[test]
 fn the_lowest_price_waits_a_little_to_share_a_setup() {
     // Both mills charge the same. The first is free but set up for other work, and a changeover costs 90 CNY.
     for (busy_hours, machine) in [(4, "set-up"), (27, "free")] {
