@@ -1,5 +1,5 @@
 import { BillingService } from '../../src/gen/millpool/v1/billing_pb';
-import { PauseRule, Objective } from '../../src/gen/millpool/v1/booking_pb';
+import { PauseRule } from '../../src/gen/millpool/v1/booking_pb';
 import { ShopFloorService } from '../../src/gen/millpool/v1/shopfloor_pb';
 import type { Cluster } from './cluster';
 import { addShop, BUYER, seedRules } from './jobs';
@@ -20,8 +20,6 @@ export async function seedOverrun(cluster: Cluster) {
   await cluster
     .client(BillingService, plant)
     .correctUsage({ requestId: id(), bookingId, setupS: changeoverS, runS: 5400, reason: '工时记录' });
-
-  // Without an objective, the repeat may avoid the slower plant at a higher price.
-  const repeat = await book(cluster, buyer, order, Objective.CHEAPEST);
+  const repeat = await book(cluster, buyer, order);
   return { repeat, costlier };
 }

@@ -3,7 +3,7 @@ import type { MessageInitShape } from '@bufbuild/protobuf';
 import { Code, ConnectError } from '@connectrpc/connect';
 import { expect, type Page } from '@playwright/test';
 import { Role } from '../../src/gen/millpool/v1/admin_pb';
-import { BookingService, type OrderSchema, PauseRule, Objective } from '../../src/gen/millpool/v1/booking_pb';
+import { BookingService, type OrderSchema, PauseRule } from '../../src/gen/millpool/v1/booking_pb';
 import { CapacityService } from '../../src/gen/millpool/v1/capacity_pb';
 import { PeopleService } from '../../src/gen/millpool/v1/people_pb';
 import { PlantService } from '../../src/gen/millpool/v1/plant_pb';
@@ -99,9 +99,8 @@ export function order(changes: OrderInit = {}): OrderInit {
   };
 }
 
-export async function book(cluster: Cluster, token: string, changes: OrderInit = {}, objective?: Objective) {
-  const terms = objective === undefined ? undefined : { objective };
-  return (await cluster.client(BookingService, token).book({ requestId: id(), order: order(changes), terms })).booking!;
+export async function book(cluster: Cluster, token: string, changes: OrderInit = {}) {
+  return (await cluster.client(BookingService, token).book({ requestId: id(), order: order(changes) })).booking!;
 }
 
 /** Applies for a buyer's account. */
