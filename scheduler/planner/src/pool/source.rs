@@ -104,15 +104,13 @@ impl Source {
         self: &Arc<Self>,
         frozen: Window,
         unplaced: &[BookingId],
-        clear: impl Fn() -> Arc<Source>,
+        clear: impl FnOnce() -> Arc<Source>,
     ) -> Arc<Source> {
         let is_current = |cleared: &&Cleared| cleared.frozen == frozen && cleared.unplaced == unplaced;
 
         let mut last = self.cleared.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(cleared) = last.as_ref().filter(is_current) {
-            let source = cleared.source.as_ref().unwrap_or(self).clone();
-            debug_assert_eq!(source.station.line, clear().station.line);
-            return source;
+            return cleared.source.as_ref().unwrap_or(self).clone();
         }
 
         let source = clear();
