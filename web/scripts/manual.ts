@@ -28,6 +28,8 @@ const markdown = new Marked({
 const LANGUAGE_LINK = /^\[(中文|English)\]\(\S+\)$/m;
 /** Browsers would show a space for a line break in Chinese text. */
 const CHINESE_LINE_BREAK = /(?<=[，。；：、])\n */g;
+/** Comments mark the generated tables. */
+const COMMENT = /^<!--[^>]*-->\s*$/;
 
 const plain = (content: Content[] = []): string =>
   content.map((item) => (typeof item === 'string' ? item : plain(item.children))).join('');
@@ -112,8 +114,9 @@ export function compile(source: string, file: string): Document {
       case 'text':
         return token.tokens ? all(token.tokens) : token.text.replace(CHINESE_LINE_BREAK, '');
       case 'escape':
-      case 'html':
         return token.text;
+      case 'html':
+        return COMMENT.test(token.text) ? [] : token.text;
       case 'br':
       case 'hr':
         return { tag: token.type };

@@ -123,3 +123,8 @@ test('HTML and links to source files become text', () => {
   const { content } = compile('a <b>b</b> [c](../../README.md) [d](../buyers/guide.md#pay)', `${DOCS}/plants/page.md`);
   expect(elements(content)).toMatchObject([{ tag: 'p' }, { tag: 'a', props: { href: '/help/buyers/guide#pay' } }]);
 });
+
+test('the markers of a generated table are not shown', () => {
+  const { content } = compile('<!-- generated: a -->\n\n| b |\n|---|\n| c |\n\n<!-- end -->\n', `${DOCS}/page.md`);
+  expect(content).toMatchObject([{ tag: 'table' }]);
+});
