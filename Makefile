@@ -91,6 +91,15 @@ api-lint: setup ## Fail for a new exhaustive public type, or a new field or vari
 	$(say) "Public types"
 	@$(CARGO) run --profile $(TEST_PROFILE) --locked --quiet -p millpool-api-lint -- check . testing/api-lint/released.txt
 
+DOC_TABLES := python3 testing/doc_tables.py $(TEST_BIN)
+
+doc-tables: lint-setup demo-bins web-client ## Regenerate the documentation's reference tables from the schema and the programs
+	@$(DOC_TABLES)
+
+doc-tables-check: lint-setup demo-bins web-client
+	$(say) "Reference tables"
+	@$(DOC_TABLES) --check
+
 breaking-baseline: breaking ## At a release: record its schema as the baseline of `make breaking`
 	@$(NPM) exec --no -- buf build ../proto --exclude-source-info --output ../proto/released.binpb
 

@@ -8,7 +8,7 @@ test-more: web-setup quick-starts-setup unit-rest web-unit e2e-main ## The other
 	@echo quick-starts sim-short | xargs -n 1 -P 2 $(MAKE) --no-print-directory --assume-old=bins-$(TEST_PROFILE)
 	$(say) "The further tests passed"
 
-lint: fmt shellcheck python-lint features breaking api-lint web-lint clippy doctest ## Linters, type checkers, compatibility checks and documentation examples
+lint: fmt shellcheck python-lint features breaking api-lint web-lint clippy doctest doc-tables-check ## Linters, type checkers, compatibility checks and documentation examples
 	$(say) "The lints passed"
 
 NAMED_GROUPS := test-protocols test-operations test-load test-sequences
