@@ -55,6 +55,7 @@ export const MOVED = new Map([
   ['operator#tokens-and-certificates', 'operators/servers#tokens'],
   ['operator#upgrade', 'operators/upgrading'],
   ['operator-guide', 'operators/guide'],
+  ['operators/servers#holidays', 'operators/guide#enter-the-holidays'],
   ['orders', 'buyers/orders'],
   ['orders#command-line', 'programmers/cli'],
   ['outcomes', 'how-it-works/outcomes'],
