@@ -55,10 +55,7 @@ impl<'a> Movable<'a> {
         m: usize,
     ) -> impl DoubleEndedIterator<Item = &'p Occupation> {
         let from = self.unfrozen_from(pool, m);
-        pool.to_come(m)
-            .1
-            .iter()
-            .filter(move |work| work.start >= from && self.lot_of(pool, m, work).is_some())
+        pool.to_come(m).1.iter().filter(move |work| work.start >= from && self.may_move(pool, m, work))
     }
 
     /// The time from now on in which a machine's work stays.
@@ -70,17 +67,16 @@ impl<'a> Movable<'a> {
         self.state.frozen_until(pool.station(m)).max(new_work_from(self.state, pool.station(m)))
     }
 
-    /// The lot of an unfrozen occupation, if it may move.
-    fn lot_of(&self, pool: &Pool, m: usize, work: &Occupation) -> Option<&'a Arc<Booking>> {
-        let (id, _) = work.operation().filter(|(id, _)| !self.pinned.contains(id))?;
-        let lot = self.state.bookings().get(&id)?;
-        let end = lot.steps.last()?.place.as_ref()?.end;
+    /// Whether an unfrozen occupation may move.
+    fn may_move(&self, pool: &Pool, m: usize, work: &Occupation) -> bool {
+        let Some((id, _)) = work.operation() else { return false };
+        let Some(slack_s) = self.memo.urgency(self.state, id).and_then(|lot| lot.slack_s) else {
+            return false;
+        };
 
-        let may_move = self.slack_min_s.is_none_or(|least_s| lot.work_due() - end >= least_s)
-            && !lot.order.is_slot()
-            && lot.steps.iter().all(|step| step.place.is_some())
-            && !pool.is_in_overtime(m, work.window());
-        may_move.then_some(lot)
+        self.slack_min_s.is_none_or(|least_s| slack_s >= least_s)
+            && !self.pinned.contains(&id)
+            && !pool.is_in_overtime(m, work.window())
     }
 
     /// The movable operations at a place, and up to `reach` behind it. With any reach, the one before it counts too.
@@ -92,7 +88,7 @@ impl<'a> Movable<'a> {
 
         let from = self.unfrozen_from(pool, m);
         let near = line[first.saturating_sub(reach.min(1))..line.len().min(behind + reach)].iter();
-        let movable = near.filter(|work| work.start >= from && self.lot_of(pool, m, work).is_some());
+        let movable = near.filter(|work| work.start >= from && self.may_move(pool, m, work));
         movable.filter_map(Occupation::operation).collect()
     }
 }
@@ -311,14 +307,11 @@ impl<'a> Chain<'a> {
     /// The work that is no more urgent than a lot, and stands where the lot would go without it.
     fn blockers(&self, lot: &Booking, job: &Job) -> Vec<(BookingId, u32)> {
         let pool = &*self.draft.pool;
+        let work_due = lot.work_due();
         let may_yield = |(id, operation): &(BookingId, u32)| {
-            self.lifted.get(id).is_none_or(|from| (*operation as usize) < *from && *id != lot.id)
-                && self
-                    .context
-                    .state
-                    .bookings()
-                    .get(id)
-                    .is_some_and(|other| other.work_due() >= lot.work_due())
+            let urgency = self.movable.memo.urgency(self.context.state, *id);
+            urgency.is_some_and(|other| other.work_due >= work_due)
+                && self.lifted.get(id).is_none_or(|from| (*operation as usize) < *from && *id != lot.id)
         };
 
         let machines: BTreeSet<usize> =
@@ -328,10 +321,10 @@ impl<'a> Chain<'a> {
             let from = self.movable.unfrozen_from(pool, m);
             // A changeover without work goes with its follower.
             let goes = |work: &Occupation| {
-                (from..=lot.work_due() + 86_400).contains(&work.start)
+                (from..=work_due + 86_400).contains(&work.start)
                     && work
                         .operation()
-                        .is_none_or(|it| may_yield(&it) && self.movable.lot_of(pool, m, work).is_some())
+                        .is_none_or(|it| may_yield(&it) && self.movable.may_move(pool, m, work))
             };
             let all = pool.to_come(m).1.iter().zip(pool.lines.on(m));
             lines.set(
