@@ -41,6 +41,9 @@ pub(crate) struct Args {
     /// Use the recommended preset, with own orders, overtime, and material and delivery in every third order
     #[arg(long, conflicts_with_all = ["endpoints", "replay", "own_orders", "offer_overtime", "ledger", "rush", "feeds", "live", "late_quotes"])]
     pub(crate) everyday: bool,
+    /// Book the cheapest option where a third of the clients' orders would ask for the fastest, which moves other work
+    #[arg(long)]
+    pub(crate) no_fastest: bool,
     /// When the solver runs: never (off), five seconds in every ten (usual), or continuously (always)
     #[arg(long, value_name = "WHEN", default_value = "usual")]
     pub(crate) solver: Solver,

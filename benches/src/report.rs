@@ -23,6 +23,8 @@ pub(crate) struct Results {
     leader_preferred: bool,
     /// Whether the alliance had the preset, own orders, overtime and supplies.
     everyday: bool,
+    /// Whether no order asked for the fastest option.
+    no_fastest: bool,
     /// One a measurement.
     measurements: Vec<Measurement>,
     /// One a number of clients and repeat: etcd's puts, and bookings.
@@ -93,6 +95,7 @@ impl Results {
             solver: (args.beside != Some(Beside::Solver)).then_some(args.solver),
             leader_preferred: !args.spread,
             everyday: args.everyday,
+            no_fastest: args.no_fastest,
             measurements: Vec::new(),
             pairs: Vec::new(),
             failovers: Vec::new(),
@@ -171,6 +174,9 @@ pub(crate) fn table(results: &Results) -> String {
     }
     if results.everyday {
         text.push("with the recommended preset, own orders, overtime and supplies".to_owned());
+    }
+    if results.no_fastest {
+        text.push("no order asked for the fastest option".to_owned());
     }
     text.extend(results.notes.iter().map(|note| label(note)));
     text.extend(results.targets.iter().map(Outcome::to_string));

@@ -39,6 +39,7 @@ pub(crate) struct Stage {
     /// Of each order, where that is said.
     operations: Option<usize>,
     has_supplies: bool,
+    asks_for_fastest: bool,
     /// A folder to remove in the end.
     temporary: Option<PathBuf>,
 }
@@ -67,6 +68,7 @@ impl Stage {
             spread: args.spread,
             operations: args.operations,
             has_supplies: args.everyday,
+            asks_for_fastest: !args.no_fastest,
             temporary: None,
         };
         if args.endpoints.is_empty() {
@@ -200,7 +202,8 @@ impl Stage {
                 client,
                 Orders::new(seed, number, start_s, &group)
                     .with_operations(self.operations)
-                    .with_supplies(self.has_supplies),
+                    .with_supplies(self.has_supplies)
+                    .with_fastest(self.asks_for_fastest),
             ))
         };
         (0..count).map(buyer).collect()

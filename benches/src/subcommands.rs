@@ -32,8 +32,18 @@ Exit codes: 0 all targets reached; 1 a target was missed; 2 the run failed.";
 /// Options of every workload, by their ids in [`Args`].
 const COMMON: &[&str] = &["machines", "seed", "json"];
 /// Options of every workload that starts a cluster.
-const CLUSTER: &[&str] =
-    &["operations", "offer_overtime", "preset", "everyday", "solver", "spread", "log", "data", "coordinator"];
+const CLUSTER: &[&str] = &[
+    "operations",
+    "offer_overtime",
+    "preset",
+    "everyday",
+    "no_fastest",
+    "solver",
+    "spread",
+    "log",
+    "data",
+    "coordinator",
+];
 const REPLAY: &[&str] = &["demand", "effort", "breakdown_days"];
 const PROMISES: &[&str] = &[
     "conditions",

@@ -25,6 +25,7 @@ pub struct Orders {
     count: u64,
     operations: Option<usize>,
     has_supplies: bool,
+    asks_for_fastest: bool,
 }
 
 impl Orders {
@@ -38,6 +39,7 @@ impl Orders {
             count: 0,
             operations: None,
             has_supplies: false,
+            asks_for_fastest: true,
         }
     }
 
@@ -50,6 +52,12 @@ impl Orders {
     #[doc(hidden)]
     pub fn with_supplies(self, has_supplies: bool) -> Self {
         Self { has_supplies, ..self }
+    }
+
+    /// Whether a third of the requests ask for the fastest option. If not, those ask for the cheapest.
+    #[doc(hidden)]
+    pub fn with_fastest(self, asks_for_fastest: bool) -> Self {
+        Self { asks_for_fastest, ..self }
     }
 
     /// The next order.
@@ -98,8 +106,8 @@ impl Orders {
     /// The next order as a request to book it: the soonest, the cheapest or the greenest way, in turn at random.
     pub fn request(&mut self) -> BookRequest {
         let order = self.order();
-        let objective =
-            [Objective::Fastest, Objective::Cheapest, Objective::Greenest][self.random.random_range(0..3)];
+        let first = if self.asks_for_fastest { Objective::Fastest } else { Objective::Cheapest };
+        let objective = [first, Objective::Cheapest, Objective::Greenest][self.random.random_range(0..3)];
         BookRequest {
             request_id: order.reference.clone(),
             order: Some(order),
