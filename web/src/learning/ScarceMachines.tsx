@@ -9,6 +9,9 @@ import { joined } from '../lib/text';
 import { type Column, PlainTable } from '../ui/PlainTable';
 import { Section } from '../ui/Section';
 
+/** In a busy pool, nearly every machine has a price. The scarcest come first. */
+const SHOWN_AT_FIRST = 10;
+
 interface Props {
   machines: ScarceMachine[];
   /** They are the reader's own machines, which come without prices. */
@@ -40,6 +43,7 @@ export function ScarceMachines({ machines, areOwn }: Props): ReactNode {
     isFigure: true,
     cell: (row) => `¥${format.number(Math.ceil(Number(row.bidFenPerHour) / 100))}`,
   };
+  const columns = areOwn ? [machine] : [machine, price];
   const priceHint = t(
     ' The bid price only steers where orders go, and nobody pays it. Near ¥240, some orders have no other machine with hours to spare.',
     '参考价只用于排产，不向任何一方收取；接近 ¥240 表示部分订单已没有其他设备可用。',
@@ -48,7 +52,7 @@ export function ScarceMachines({ machines, areOwn }: Props): ReactNode {
   return (
     <Section title={title} hint={areOwn ? hint : hint + priceHint}>
       {machines.length > 0 ? (
-        <PlainTable label={title} rows={machines} columns={areOwn ? [machine] : [machine, price]} />
+        <PlainTable label={title} rows={machines} columns={columns} rowsAtFirst={SHOWN_AT_FIRST} />
       ) : (
         <div className="empty-note">
           {t(

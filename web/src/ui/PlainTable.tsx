@@ -18,15 +18,17 @@ interface Props<R> {
   label: string;
   columns: Column<R>[];
   rows: R[];
+  /** How many rows are shown before the reader asks for more. */
+  rowsAtFirst?: number;
 }
 
 const ROWS_AT_FIRST = 100;
 const ROWS_PER_STEP = 1000;
 
 /** A plain table that scrolls sideways by touch or keyboard when it must. */
-export function PlainTable<R>({ label, columns, rows }: Props<R>): ReactNode {
+export function PlainTable<R>({ label, columns, rows, rowsAtFirst = ROWS_AT_FIRST }: Props<R>): ReactNode {
   const t = useT();
-  const [limit, setLimit] = useState(ROWS_AT_FIRST);
+  const [limit, setLimit] = useState(rowsAtFirst);
   const classOf = (column: Column<R>): string => `${column.isFigure ? 'number' : ''} ${column.isExtra ? 'extra' : ''}`;
   return (
     <div className="plain-table" role="group" aria-label={label} tabIndex={0}>
