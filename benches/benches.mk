@@ -1,6 +1,6 @@
 # The benchmarks behind docs/benchmarks.md. `millpool-load --help` lists further workloads; LOAD= adds options to it.
 
-BENCHMARKS ?= promises replay alliance live fjsp lateness catch-up own-orders parts \
+BENCHMARKS ?= promises promises-rush exact replay alliance live fjsp lateness catch-up own-orders parts \
 	load etcd beside-solver overload failover failures rush list agents ledger soak web
 
 bench: data build ## Every published figure, into target/bench (five hours): make bench DATA=DIR [BENCHMARKS="load etcd"]
@@ -16,13 +16,22 @@ POOL := --machines 300 --seed 301
 # ---- Promises and plans ----
 
 MONTHS ?= 10
-PROMISES = $(LOAD_TOOL) promises 3 --warm-up 1 --seed 301 --seeds $(MONTHS) --effort 100 --prove-every 0 --demand 40 \
-	--conditions empirical --public-data "$(DATA)" --breakdown-days 21 --paid-overtime on --own-work alone,orders
+MONTH = $(LOAD_TOOL) promises 3 --warm-up 1 --effort 100 --demand 40 --conditions empirical --public-data "$(DATA)" \
+	--breakdown-days 21 --paid-overtime on
+PROMISES = $(MONTH) --seed 301 --seeds $(MONTHS) --prove-every 0
+EXACT = $(MONTH) --seed 311 --prove-every 1 --no-plant-proofs --own-work orders --policies millpool
 
 # With this flat reserve, first come promises about as late as Millpool.
 bench-promises: data build ## Simulated months with own orders, material and a real shop's overruns; needs DATA=DIR [MONTHS=10]
-	@$(PROMISES) --due-dates mixed --policies millpool,matched --reserve 720 --bound $(LOAD_END)
-	@$(PROMISES) --due-dates rush --policies millpool $(LOAD_END)
+	@$(PROMISES) --own-work alone,orders --due-dates mixed --policies millpool,matched --reserve 720 --bound $(LOAD_END)
+
+bench-promises-rush: MONTHS = 5
+bench-promises-rush: data build ## The same if every buyer is in a rush [MONTHS=5]
+	@$(PROMISES) --own-work orders --due-dates rush --policies millpool $(LOAD_END)
+
+bench-exact: data build ## What the rounds' integer programs achieve in such months; needs DATA=DIR
+	@$(EXACT) --due-dates mixed --seeds 3 $(LOAD_END)
+	@$(EXACT) --due-dates rush --seeds 2 $(LOAD_END)
 
 bench-replay: build ## Eight simulated weeks over a range of demand; writes docs/images/replay.svg
 	@$(LOAD_TOOL) replay 8 --seed 301 --chart docs/images/replay.svg $(LOAD_END)
@@ -60,10 +69,12 @@ bench-kernels: setup ## The solver's inner loops, with criterion; a filter in KE
 
 bench-load: build ## Bookings, quotes and reads under the recommended preset, with own orders, overtime and supplies
 	@$(LOAD_TOOL) cluster --everyday $(POOL) --clients 1,64 --seconds 5 $(LOAD_END)
+	@$(LOAD_TOOL) cluster --everyday $(POOL) --clients 64 --seconds 5 --no-fastest $(LOAD_END)
 
 bench-etcd: build ## Plain bookings against etcd's puts; LOAD="--coordinator FILE" measures another release
 	@$(INSTALL) etcd-server=etcd
 	@$(LOAD_TOOL) beside etcd $(POOL) --clients 1,64 --solver off $(LOAD_END)
+	@$(LOAD_TOOL) beside etcd $(POOL) --clients 64 --solver off --no-fastest $(LOAD_END)
 
 # Twenty seconds cover several optimisations; the first is of a nearly empty plan.
 bench-beside-solver: build ## Booking latency with and without a busy optimiser
