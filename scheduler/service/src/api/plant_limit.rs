@@ -2,7 +2,6 @@
 //!
 //! The state machine knows only the company, so requests are checked here. Reads are limited by `State::seen_with`.
 
-use super::fulfilment::steps::refuse_untracked;
 use super::row::Target;
 use super::status::refused;
 use super::{Core, Operation};
@@ -64,14 +63,6 @@ impl Core {
         let Some(plant) = self.rights().plant else { return Ok(()) };
         let target =
             Operation::of(path).and_then(|operation| operation.target).and_then(|find| find(request));
-
-        // A booking without steps has no subject at any plant, so the limit is not the cause.
-        if let Some(Target::Subject(booking, _)) = &target
-            && let Ok(id) = BookingId::parse(booking)
-        {
-            Box::pin(refuse_untracked(self, caller, id)).await?;
-        }
-
         let is_inside = match target {
             None => false,
             Some(Target::Seen) => true,

@@ -28,9 +28,6 @@ async fn a_booking_without_the_rules_says_so_to_its_parties_only() {
     }
     assert_refused(&send_message(&buyer.with("accept-language", "zh-CN")).await, "未按履约规则确认");
 
-    let request = json!({ "bookingId": ID, "jobId": 1, "lastEvent": 1 });
-    assert_refused(&write(&buyer, "InboxService/MarkMessagesRead", request).await, "millpool report");
-
     for stranger in [&beta, &buyer.token("buyer:bi")] {
         assert_refused(&send_message(stranger).await, "a booking that you may see");
     }
@@ -45,4 +42,7 @@ async fn a_held_booking_asks_for_its_confirmation() {
     write(&buyer, "BookingService/Book", request).await.ok();
 
     assert_refused(&send_message(&buyer).await, "must confirm it first");
+
+    write(&buyer, "BookingService/CancelBooking", json!({ "bookingId": ID })).await.ok();
+    assert_refused(&send_message(&buyer).await, "a booking that you may see");
 }

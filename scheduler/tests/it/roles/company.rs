@@ -72,22 +72,6 @@ impl Pool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_plant_limit_is_not_blamed_for_a_booking_without_steps() {
-    let pool = Pool::start(1).await;
-    pool.cluster.operator(0).capacity().put_plant(put_plant(plant("p-3", "acme", 0))).await.unwrap();
-    let owner = pool.owner().await;
-    let booking = pool.book_without(&["p-2"]).await;
-    let step = json!({ "bookingId": booking["id"], "subjectId": 1, "action": "ACTION_ACCEPT_JOB" });
-
-    for (plant, refusal) in [("p-1", "404 UNKNOWN_ID booking_id"), ("p-3", "403 NOT_ALLOWED")] {
-        let person = json!({ "login": format!("at-{plant}"), "rights": rights("ADMINISTRATOR", plant) });
-        let limited = pool.hire(&owner, person).await;
-
-        assert_eq!(limited.write("FulfilmentService/Act", step.clone()).await.refusal(), refusal);
-    }
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn a_machinist_sees_no_money_and_a_plant_limit_holds() {
     let pool = Pool::start(1).await;
     let mut capacity = pool.cluster.operator(0).capacity();

@@ -38,8 +38,6 @@ pub(crate) async fn mark_read(
 ) -> Result<v1::MarkMessagesReadResponse, Status> {
     let key = key(path::MarkMessagesRead, &take(&mut request.request_id), &request)?;
     let booking = BookingId::parse(&request.booking_id).map_err(|r| refused(&r))?;
-    super::steps::refuse_untracked(&core, &caller, booking).await?;
-
     let read = MarkRead { booking, job: request.job_id, last_event: request.last_event };
     let outcome = core.execute(caller, key, Command::carrying(Extension::MarkRead(read))).await?;
     Ok(v1::MarkMessagesReadResponse { header: Some(core.header(outcome.revision)) })

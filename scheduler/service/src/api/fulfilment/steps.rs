@@ -8,6 +8,7 @@ use crate::api::{Core, consequences, key};
 use crate::planner::fulfilment as planner;
 use crate::wire::{Mapped, required};
 use millpool_alliance::arrange::Layout;
+use millpool_alliance::command::Request as RequestKey;
 use millpool_alliance::details::Drawing;
 use millpool_alliance::fulfilment::{Act, Action, FairAct, FairAction, Fulfil};
 use millpool_alliance::people::Duties;
@@ -150,24 +151,20 @@ fn missing_subject(state: &State, caller: &Caller, booking: BookingId) -> Option
     Some(Refusal::of_field(Reason::UnknownId, "subject_id", 0, accepted))
 }
 
-/// Says why a booking that the caller may see has no steps. The state machine would call it unknown.
-pub(crate) async fn refuse_untracked(core: &Core, caller: &Caller, id: BookingId) -> Result<(), Status> {
-    if core.applied().traveller(id).is_some() {
-        return Ok(());
+/// Says why a booking that the caller may see has no steps. The state machine calls it unknown.
+fn explain_unknown(core: &Core, caller: &Caller, id: BookingId, status: Status) -> Status {
+    if status.code() != tonic::Code::NotFound {
+        return status;
     }
 
-    // Its confirmation may not be applied here yet.
-    core.linearize().await?;
-    match untracked_refusal(&core.applied(), caller, id) {
-        Some(refusal) => Err(refused(&refusal)),
-        None => Ok(()),
-    }
+    untracked_refusal(&core.applied(), caller, id).map_or(status, |refusal| refused(&refusal))
 }
 
-/// None if the booking has steps, or if the caller must not learn that it exists.
+/// None if the booking has steps or has come to nothing, or if the caller must not learn that it exists.
 fn untracked_refusal(state: &State, caller: &Caller, id: BookingId) -> Option<Refusal> {
     let booking = view::fulfilment(state, caller, id)?;
-    if state.traveller(id).is_some() {
+    let is_void = matches!(booking.status(), v1::BookingStatus::Expired | v1::BookingStatus::Cancelled);
+    if is_void || state.traveller(id).is_some() {
         return None;
     }
 
@@ -197,9 +194,20 @@ pub(crate) async fn act(
     let key = (!request.preview).then(|| key(path::Act, &request_id, &request)).transpose()?;
     let id = BookingId::parse(&request.booking_id).map_err(|r| refused(&r))?;
 
+    let response = take_step(core.clone(), caller.clone(), id, key, request).await;
+    response.map_err(|status| explain_unknown(&core, &caller, id, status))
+}
+
+/// Without a key, the step is only previewed.
+async fn take_step(
+    core: Core,
+    caller: Caller,
+    id: BookingId,
+    key: Option<RequestKey>,
+    request: v1::ActRequest,
+) -> Result<v1::ActResponse, Status> {
     let lacks_subject = request.subject_id == 0;
     let step = read_step(&core, &caller, request).await?;
-    refuse_untracked(&core, &caller, id).await?;
     if lacks_subject && let Some(refusal) = missing_subject(&core.applied(), &caller, id) {
         return Err(refused(&refusal));
     }
