@@ -150,14 +150,13 @@ impl Rounds {
         let consensus = &self.consensus;
         let ended = match planner.offload {
             Offload::Threads => {
-                let cpu = planner.cpu.clone();
+                let sampled = planner.cpu.reserve();
+                let entrance = sampled.entrance();
                 let measured = move || {
-                    cpu.enter();
+                    entrance.enter();
                     search()
                 };
-                let ended = worker::run(measured, cancel, || consensus.leadership().is_ready).await;
-                planner.cpu.leave();
-                ended
+                worker::run(measured, cancel, || consensus.leadership().is_ready).await
             }
             Offload::Inline => {
                 // In simulated time a search is instant, but the plan should change under it as it does in production.

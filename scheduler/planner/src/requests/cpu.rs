@@ -1,8 +1,9 @@
 //! The optimiser's thread priority, and how much CPU it gets.
 //!
-//! While a round runs, its thread is sampled from outside, so a round that never ends is measured too. The share is the
-//! thread's CPU time divided by the time in which it was ready to run. Without Linux's `/proc`, nothing is measured.
+//! While a round runs, the optimiser's threads are sampled from outside, so a round that never ends is measured too. The share
+//! is their CPU time divided by the time in which they were ready to run. Without Linux's `/proc`, nothing is measured.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -36,12 +37,57 @@ pub(crate) struct Cpu(Arc<Mutex<Meter>>);
 #[derive(Default)]
 struct Meter {
     is_normal: bool,
-    /// The `stat` file of the working thread, and its CPU time at the last sample.
-    thread: Option<(PathBuf, Duration)>,
+    /// The working threads. Bid prices are computed while a round runs, so there may be two.
+    threads: BTreeMap<u64, Option<Thread>>,
+    next_key: u64,
     ready: Duration,
     used: Duration,
     /// The last measurement, percent, and when it ended.
     share: Option<(u32, Instant)>,
+}
+
+struct Thread {
+    /// Its `stat` file.
+    stat: PathBuf,
+    /// Its CPU time at the last sample.
+    used: Duration,
+}
+
+/// Keeps a thread sampled. The thread may be a pool's, and go on with other work afterwards.
+pub(crate) struct Sampled {
+    cpu: Cpu,
+    key: u64,
+}
+
+impl Sampled {
+    pub(crate) fn entrance(&self) -> Entrance {
+        Entrance { cpu: self.cpu.clone(), key: self.key }
+    }
+}
+
+impl Drop for Sampled {
+    fn drop(&mut self) {
+        self.cpu.lock().threads.remove(&self.key);
+    }
+}
+
+/// Lets a thread join the sample.
+pub(crate) struct Entrance {
+    cpu: Cpu,
+    key: u64,
+}
+
+impl Entrance {
+    /// Call it on the working thread before lowering its priority, because it takes a lock.
+    pub(crate) fn enter(self) {
+        let Ok(stat) = std::fs::canonicalize("/proc/thread-self/stat") else { return };
+        let Some((_, used)) = read(&stat) else { return };
+
+        // The work may have been abandoned before its thread started.
+        if let Some(slot) = self.cpu.lock().threads.get_mut(&self.key) {
+            *slot = Some(Thread { stat, used });
+        }
+    }
 }
 
 impl Meter {
@@ -56,10 +102,18 @@ impl Meter {
     }
 
     fn sample(&mut self, elapsed: Duration) {
-        let Some((stat, before)) = &mut self.thread else { return };
-        let Some((is_ready, used)) = read(stat) else { return };
-        let gained = used.saturating_sub(std::mem::replace(before, used));
-        self.add(if is_ready { elapsed } else { Duration::ZERO }, gained);
+        let mut ready = Duration::ZERO;
+        let mut gained = Duration::ZERO;
+
+        for thread in self.threads.values_mut().flatten() {
+            let Some((is_ready, used)) = read(&thread.stat) else { continue };
+            gained += used.saturating_sub(std::mem::replace(&mut thread.used, used));
+            if is_ready {
+                ready += elapsed;
+            }
+        }
+
+        self.add(ready, gained);
     }
 }
 
@@ -79,15 +133,15 @@ impl Cpu {
             .then_some(Starvation { percent, is_idle: !meter.is_normal })
     }
 
-    /// Makes the calling thread the sampled one. Call it before lowering the priority, because it takes a lock.
-    pub(crate) fn enter(&self) {
-        let stat = std::fs::canonicalize("/proc/thread-self/stat").ok();
-        self.lock().thread = stat.and_then(|stat| read(&stat).map(|(_, used)| (stat, used)));
-    }
+    /// Reserves a place in the sample for one piece of work. The waiting task keeps it, so that a thread at idle priority
+    /// never holds the lock.
+    pub(crate) fn reserve(&self) -> Sampled {
+        let mut meter = self.lock();
+        let key = meter.next_key;
+        meter.next_key += 1;
+        meter.threads.insert(key, None);
 
-    /// Ends the sampling of that thread, which may be a pool's and go on with other work.
-    pub(crate) fn leave(&self) {
-        self.lock().thread = None;
+        Sampled { cpu: self.clone(), key }
     }
 
     /// Samples while `round` runs.
@@ -129,6 +183,28 @@ mod tests {
         assert_eq!(parse(stat), Some((false, Duration::from_millis(300))));
         assert_eq!(parse(&stat.replace(") S", ") R")).map(|(is_ready, _)| is_ready), Some(true));
         assert_eq!(parse("71 (a) R 1"), None);
+    }
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn a_round_stays_sampled_when_other_work_ends() {
+        let cpu = Cpu::default();
+        let round = cpu.reserve();
+        round.entrance().enter();
+
+        let prices = cpu.reserve();
+        prices.entrance().enter();
+        drop(prices);
+
+        // This thread is running while it reads its own state.
+        cpu.lock().sample(SAMPLE_EVERY);
+        assert_eq!(cpu.lock().ready, SAMPLE_EVERY);
+
+        let late = round.entrance();
+        drop(round);
+        late.enter();
+        cpu.lock().sample(SAMPLE_EVERY);
+        assert_eq!(cpu.lock().ready, SAMPLE_EVERY);
     }
 
     #[tokio::test(start_paused = true)]

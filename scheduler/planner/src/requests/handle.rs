@@ -325,9 +325,12 @@ impl Handle {
         if self.offload == Offload::Inline {
             return Ok(work(&state));
         }
-        let (cpu, is_idle) = (self.cpu.clone(), self.cpu.is_idle());
+
+        let sampled = self.cpu.reserve();
+        let entrance = sampled.entrance();
+        let is_idle = self.cpu.is_idle();
         let work = move || {
-            cpu.enter();
+            entrance.enter();
             if is_idle {
                 millpool_solver::use_idle_priority();
             }
@@ -335,7 +338,6 @@ impl Handle {
         };
         let result =
             if is_idle { self.offload.run_low_priority(work).await } else { self.offload.run(work).await };
-        self.cpu.leave();
         result.map_err(|_| Failure::Unknown)
     }
 
