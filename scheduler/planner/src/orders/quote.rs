@@ -32,6 +32,8 @@ pub struct Offers {
     pub notes: Vec<Note>,
     /// False if only the fast path was tried, and the full search may find more.
     pub(crate) is_final: bool,
+    /// One lot is on time in free time, so the full search can only add faster options.
+    pub(crate) is_ordinary: bool,
     /// What the full search need not repeat.
     pub(crate) first_pass: Option<FirstPass>,
 }
@@ -59,7 +61,14 @@ impl Offers {
         ranked.sort_by_key(|option| (option.candidate.completes_at, option.price_fen()));
         let moves_work = ranked.iter().any(|option| !option.layout.moves.is_empty());
         let notes = moves_work.then(notes::moved_other_work).into_iter().collect();
-        Offers { now: state.now(), options: ranked, notes, is_final: true, first_pass: None }
+        Offers {
+            now: state.now(),
+            options: ranked,
+            notes,
+            is_final: true,
+            is_ordinary: false,
+            first_pass: None,
+        }
     }
 
     /// The released form, for offers without overtime.
@@ -152,6 +161,7 @@ fn of_one_lot(
     )?;
     Ok(Offers {
         is_final: found.is_plain_enough,
+        is_ordinary: found.is_ordinary,
         first_pass: found.first_pass,
         ..Offers::of(state, order, found.options)
     })

@@ -3,7 +3,7 @@
 use super::cpu::{Cpu, Starvation};
 use super::local_quotes::Quotes;
 use super::queue::{self, Receiver, Sender, WeakSender};
-use super::request::{Improved, Intent, Responder, Task, Write};
+use super::request::{Accepts, Improved, Intent, Responder, Task, Write};
 use super::turns::{Turns, Work};
 use crate::clock::Clock;
 use crate::consensus::{Offload, Term};
@@ -253,7 +253,7 @@ impl Handle {
         request: Option<Request>,
         intent: Intent,
     ) -> Result<Arc<Outcome>, Failure> {
-        self.send(caller, request, intent, false).await
+        self.send(caller, request, intent, Accepts::Any).await
     }
 
     pub(super) async fn send(
@@ -261,7 +261,7 @@ impl Handle {
         caller: Caller,
         request: Option<Request>,
         intent: Intent,
-        on_time_only: bool,
+        accepts: Accepts,
     ) -> Result<Arc<Outcome>, Failure> {
         self.call(|answer| {
             Task::Write(Box::new(Write {
@@ -271,7 +271,7 @@ impl Handle {
                 caller,
                 request,
                 intent,
-                on_time_only,
+                accepts,
                 placement_retries: 0,
                 refusal_retries: 0,
                 answer,

@@ -17,6 +17,16 @@ pub(crate) enum Intent {
     Do(Box<Command>),
 }
 
+/// Which option the planner books itself. It refuses the others, so that the full search can try first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Accepts {
+    /// One that the full search cannot improve.
+    Final,
+    /// One that is on time.
+    OnTime,
+    Any,
+}
+
 pub(crate) struct Write {
     pub(crate) actor: Option<Arc<Actor>>,
     pub(crate) caller: Caller,
@@ -26,8 +36,7 @@ pub(crate) struct Write {
     pub(crate) unique: Option<Arc<OrderLine>>,
     /// A booking may cost more than the cheapest option, for a place that is better for the plan.
     pub(crate) is_balanced: bool,
-    /// A booking that would be late is refused, so that the slow path can try first.
-    pub(crate) on_time_only: bool,
+    pub(crate) accepts: Accepts,
     pub(crate) placement_retries: u32,
     /// Retries after a refusal that was caused by an entry in flight that then failed.
     pub(crate) refusal_retries: u32,

@@ -3,7 +3,7 @@
 
 use super::handle::Handle;
 use super::local_quotes::quoted_at;
-use super::request::Intent;
+use super::request::{Accepts, Intent};
 use super::speculative::after_hold;
 use super::turns::Work;
 use crate::failure::Failure;
@@ -33,6 +33,12 @@ fn is_stale(answer: &Response) -> bool {
 
 fn may_search(failure: &Failure) -> bool {
     matches!(failure, Failure::Refused(refusal) if may_overcome(refusal))
+}
+
+/// Offers that the full search had no time to complete.
+fn cut_short(mut offers: Offers) -> Offers {
+    offers.notes.push(notes::search_limit());
+    offers
 }
 
 /// The command that books the best option of an order that the fast path cannot place.
@@ -122,8 +128,13 @@ impl Handle {
             }
         }
 
+        // An order that is on time joins no long queue for a faster option, unless it was quoted one.
+        let is_unquoted = quoted.lots.is_empty();
+        let is_crowded = self.turns.is_crowded(Work::LongQuote);
+        let accepts = if is_unquoted && is_crowded { Accepts::OnTime } else { Accepts::Final };
+
         let outcome =
-            match self.send(caller.clone(), request.clone(), Intent::Book(wanted.clone()), true).await {
+            match self.send(caller.clone(), request.clone(), Intent::Book(wanted.clone()), accepts).await {
                 Err(Failure::Refused(refusal)) if may_overcome(&refusal) => {
                     Box::pin(self.book_late(&caller, &request, wanted, quoted)).await
                 }
@@ -197,6 +208,10 @@ impl Handle {
             return fast;
         }
 
+        if fast.as_ref().is_ok_and(|offers| offers.is_ordinary) && self.turns.is_crowded(Work::LongQuote) {
+            return fast.map(cut_short);
+        }
+
         let earlier = fast.as_ref().ok().and_then(|offers| Some((offers.now, offers.first_pass.clone()?)));
         let search = {
             let buyer = caller.clone();
@@ -206,9 +221,7 @@ impl Handle {
         };
 
         let Ok(found) = self.turns.run(Work::LongQuote, caller, search).await else {
-            let mut offers = fast?;
-            offers.notes.push(notes::search_limit());
-            return Ok(offers);
+            return fast.map(cut_short);
         };
         Ok(found?)
     }

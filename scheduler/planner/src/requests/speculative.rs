@@ -1,6 +1,6 @@
 //! The speculative state: the applied state plus in-flight proposals, and the pool derived from it.
 
-use super::request::Write;
+use super::request::{Accepts, Write};
 use crate::orders::BookingRequest;
 use crate::orders::{self, Offers};
 use crate::pool::Pool;
@@ -326,10 +326,12 @@ impl SpeculativeState {
 
         let confirmed = self.state.as_of(confirmed_at);
         let request = wanted.placement_request(AllowedMoves::QUICK).for_booking(write.is_balanced);
-        let found = match write.on_time_only {
-            true => search::fast_path(View::of(&confirmed), self.pool(), &request)?
+        let found = match write.accepts {
+            Accepts::Final => search::fast_path(View::of(&confirmed), self.pool(), &request)?
                 .ok_or_else(needs_full_search)?,
-            false => search::plan(View::of(&confirmed), self.pool(), &request)
+            Accepts::OnTime => search::in_free_time(View::of(&confirmed), self.pool(), &request)?
+                .ok_or_else(needs_full_search)?,
+            Accepts::Any => search::plan(View::of(&confirmed), self.pool(), &request)
                 .map_err(|it| after_hold(it, wanted.hold_s))?,
         };
 

@@ -19,6 +19,9 @@ const QUOTE_WAIT_MAX: Duration = Duration::from_secs(1);
 /// Longest wait of slower work.
 const WAIT_MAX: Duration = Duration::from_secs(5);
 
+/// A queue is crowded when this many tasks wait, which is about a fifth of a second of searches.
+pub(crate) const CROWD: usize = 16;
+
 /// A kind of work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Work {
@@ -42,6 +45,8 @@ struct WorkQueue {
     /// A task that has waited this long fails with `Overloaded`.
     wait_max: Duration,
     running: Arc<Semaphore>,
+    /// Each waiting task holds a clone.
+    waiting: Arc<()>,
 }
 
 /// One caller's limits for one kind of work.
@@ -63,8 +68,12 @@ pub struct Turns {
 impl Turns {
     pub(crate) fn new(offload: Offload) -> Self {
         let processors = std::thread::available_parallelism().map_or(1, NonZero::get);
-        let queue =
-            |at_once, wait_max| WorkQueue { at_once, wait_max, running: Arc::new(Semaphore::new(at_once)) };
+        let queue = |at_once, wait_max| WorkQueue {
+            at_once,
+            wait_max,
+            running: Arc::new(Semaphore::new(at_once)),
+            waiting: Arc::default(),
+        };
         let (quotes, long_quotes) =
             (queue(processors, QUOTE_WAIT_MAX), queue(processors.div_ceil(2), WAIT_MAX));
         let (explanations, reports) = (queue(1, WAIT_MAX), queue(1, WAIT_MAX));
@@ -113,6 +122,8 @@ impl Turns {
         let CallerLimits { admitted, queued } =
             self.callers().entry((kind, caller)).or_insert_with(limits).clone();
         let admitted = admitted.try_acquire_owned().map_err(|_| Failure::Overloaded)?;
+
+        let _waiting = queue.waiting.clone();
         let turn = async {
             let queued = queued.acquire_owned().await?;
             Ok::<_, AcquireError>([queue.running.clone().acquire_owned().await?, queued, admitted])
@@ -121,6 +132,12 @@ impl Turns {
             return Err(Failure::Overloaded);
         };
         Ok(turn)
+    }
+
+    /// Whether so many tasks wait that optional work should be left out.
+    pub(crate) fn is_crowded(&self, kind: Work) -> bool {
+        let waiting = Arc::strong_count(&self.queues[kind as usize].waiting) - 1;
+        waiting >= CROWD
     }
 
     /// The most waiting and running tasks of one kind that any caller has. O(callers seen so far).

@@ -43,7 +43,9 @@ const RANKED_OPTIONS_MAX: usize = 3;
 pub(crate) struct Found {
     /// At least one, best first.
     pub(crate) options: Vec<PlacementOption>,
-    /// It is on time as one lot in free time, and no moves or sub-lots can serve it better.
+    /// It is on time as one lot in free time.
+    pub(crate) is_ordinary: bool,
+    /// It is ordinary, and no moves or sub-lots can serve it better.
     pub(crate) is_plain_enough: bool,
     /// The search stopped at its limit, so a sooner option may exist.
     pub(crate) is_cut_short: bool,
@@ -90,12 +92,24 @@ pub(crate) fn fast_path(
     let mut search = Search::new(state, pool, &request);
 
     search.place_as_one_lot()?;
-    if !search.is_ordinary || search.may_be_faster {
+    if search.may_be_faster {
         return Ok(None);
     }
 
-    search.consider_overtime();
-    search.finish().map(Some)
+    search.finish_ordinary()
+}
+
+/// The same, even if moves or sub-lots may give a faster option.
+pub(crate) fn in_free_time(
+    state: View<'_>,
+    pool: &Pool,
+    request: &PlacementRequest<'_>,
+) -> Result<Option<Found>, Refusal> {
+    let request = request.within_lead_time(state);
+    let mut search = Search::new(state, pool, &request);
+
+    search.place_as_one_lot()?;
+    search.finish_ordinary()
 }
 
 /// The soonest option that keeps these lots on their machines, and their turns there. The work
@@ -310,6 +324,15 @@ impl<'a> Search<'a> {
         better.into_iter().find(|option| self.is_admitted(option)).cloned()
     }
 
+    fn finish_ordinary(mut self) -> Result<Option<Found>, Refusal> {
+        if !self.is_ordinary {
+            return Ok(None);
+        }
+
+        self.consider_overtime();
+        self.finish().map(Some)
+    }
+
     fn finish(mut self) -> Result<Found, Refusal> {
         let allowed = self.context.request.allowed;
         let may_go_on = self.may_be_faster && allowed.overtime && !allowed.moves && allowed.lots_max == 1;
@@ -326,6 +349,13 @@ impl<'a> Search<'a> {
         options.splice(..0, balanced);
 
         let is_plain_enough = self.is_ordinary && !self.may_be_faster;
-        Ok(Found { options, is_plain_enough, is_cut_short, has_balanced, first_pass })
+        Ok(Found {
+            options,
+            is_ordinary: self.is_ordinary,
+            is_plain_enough,
+            is_cut_short,
+            has_balanced,
+            first_pass,
+        })
     }
 }

@@ -14,7 +14,7 @@ use crate::pool::Pool;
 use crate::replica::Replica;
 use crate::requests::handle::Handle;
 use crate::requests::local_quotes::Quotes;
-use crate::requests::request::{Intent, Task, Write};
+use crate::requests::request::{Accepts, Intent, Task, Write};
 use crate::requests::speculative::SpeculativeState;
 use crate::requests::turns::Turns;
 use crate::wire;
@@ -387,7 +387,7 @@ fn a_quoted_placement_needs_time_for_notice() {
             intent,
             unique: None,
             is_balanced: false,
-            on_time_only: false,
+            accepts: Accepts::Any,
             placement_retries: 0,
             refusal_retries: 0,
             answer,

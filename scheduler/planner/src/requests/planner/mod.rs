@@ -7,7 +7,7 @@ mod repairs;
 use super::handle::WeakHandle;
 use super::in_flight::{InFlight, Mark, Ticket};
 use super::queue::Receiver;
-use super::request::{Improved, Intent, Responder, Task, Write};
+use super::request::{Accepts, Improved, Intent, Responder, Task, Write};
 use super::speculative::SpeculativeState;
 use crate::clock::Clock;
 use crate::consensus::{self, ProposeError};
@@ -271,7 +271,7 @@ impl Planner {
         match entry {
             Ok(entry) => self.submit(&entry, write),
             // Not a refusal yet: the slow path comes next.
-            Err(refusal) if write.on_time_only && search::may_overcome(&refusal) => {
+            Err(refusal) if write.accepts != Accepts::Any && search::may_overcome(&refusal) => {
                 drop(write.answer.send(Err(refusal.into())));
             }
             Err(refusal) => self.refuse(refusal, write, mark, term),
@@ -469,7 +469,7 @@ impl Planner {
             intent,
             unique: None,
             is_balanced: false,
-            on_time_only: false,
+            accepts: Accepts::Any,
             placement_retries: 0,
             refusal_retries: 0,
             answer,

@@ -5,7 +5,7 @@ use crate::clock::Clock;
 use crate::consensus::Offload;
 use crate::optimise::{Optimiser, Problem};
 use crate::requests::handle::Handle;
-use crate::requests::request::{Intent, Task, Write};
+use crate::requests::request::{Accepts, Intent, Task, Write};
 use crate::requests::slow::search_booking;
 use crate::requests::speculative::{SpeculativeState, needs_full_search};
 use millpool_alliance::PlanKind;
@@ -158,7 +158,7 @@ fn a_buyer_whose_credit_covers_only_the_lowest_price_gets_that() {
         intent: Intent::Book(wanted.clone()),
         unique: None,
         is_balanced: true,
-        on_time_only: false,
+        accepts: Accepts::Any,
         placement_retries: 0,
         refusal_retries: 0,
         answer: tokio::sync::oneshot::channel().0,

@@ -5,6 +5,7 @@ mod balance;
 mod bid_price_tests;
 mod changes;
 mod combinations;
+mod crowds;
 mod deliveries;
 mod properties;
 
