@@ -59,6 +59,8 @@ pub use requests::cpu::Starvation;
 pub use requests::handle::Handle;
 pub use requests::local_quotes::Quotes;
 pub use requests::queue::QUEUE_MAX;
+#[doc(hidden)]
+pub use requests::slow::Booked;
 pub use requests::turns::{TURNS_MAX, Turns, Work};
 pub use requests::upgrade;
 #[doc(hidden)]

@@ -198,7 +198,7 @@ impl Handle {
         request: Option<Request>,
         wanted: BookingRequest,
     ) -> Result<Arc<Outcome>, Failure> {
-        self.book_option(caller, request, wanted, Vec::new(), Vec::new()).await
+        self.book_lots(caller, request, wanted, Vec::new()).await
     }
 
     /// Executes any other command, and returns when it is committed.

@@ -7,7 +7,7 @@ use super::request::{Accepts, Intent};
 use super::speculative::after_hold;
 use super::turns::Work;
 use crate::failure::Failure;
-use crate::notes;
+use crate::notes::{self, Note};
 use crate::orders::{self, BookingRequest, Offers, Proposal, Quoted};
 use crate::pool::Pool;
 use crate::search::{AllowedMoves, FirstPass, PlacementRequest, Proposed, may_overcome, one_lot};
@@ -16,7 +16,7 @@ use millpool_alliance::arrange::{Layout, Lot};
 use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::overtime::Claim;
 use millpool_alliance::window::ceil_tick;
-use millpool_alliance::{Command, Order, Outcome, Reason, Refusal, State};
+use millpool_alliance::{Command, Objective, Order, Outcome, Reason, Refusal, State};
 use std::sync::Arc;
 
 /// How far ahead of the clock each attempt plans, seconds. A layout is refused if the plan changes under it, or if its first
@@ -24,6 +24,29 @@ use std::sync::Arc;
 const AHEAD_S: [i64; 4] = [0, 0, 120, 600];
 
 type Response = Result<Arc<Outcome>, Failure>;
+
+/// A committed booking.
+#[doc(hidden)]
+#[non_exhaustive]
+pub struct Booked {
+    /// The state machine's response.
+    pub outcome: Arc<Outcome>,
+    /// Notes from the search.
+    pub notes: Vec<Note>,
+}
+
+/// The last attempt to book an order.
+struct Attempt {
+    answer: Response,
+    /// The full search was left out, so a sooner option may exist.
+    is_cut_short: bool,
+}
+
+impl Attempt {
+    fn complete(answer: Response) -> Self {
+        Attempt { answer, is_cut_short: false }
+    }
+}
 
 /// Whether a layout was refused because the plan has changed since it was computed.
 fn is_stale(answer: &Response) -> bool {
@@ -100,7 +123,7 @@ impl Handle {
         booking: BookingRequest,
         lots: Vec<Lot>,
     ) -> Response {
-        self.book_option(caller, request, booking, lots, Vec::new()).await
+        Ok(self.book_option(caller, request, booking, lots, Vec::new()).await?.outcome)
     }
 
     /// Books an order: at its quoted places, sub-lots and overtime if those can still be had, and
@@ -110,10 +133,25 @@ impl Handle {
         &self,
         caller: Caller,
         request: Option<Request>,
+        wanted: BookingRequest,
+        lots: Vec<Lot>,
+        claims: Vec<Claim>,
+    ) -> Result<Booked, Failure> {
+        let attempt = self.attempt_booking(&caller, &request, wanted, lots, claims).await;
+        let outcome = self.conclude(caller, request, attempt.answer).await?;
+        let notes = attempt.is_cut_short.then(notes::search_limit).into_iter().collect();
+
+        Ok(Booked { outcome, notes })
+    }
+
+    async fn attempt_booking(
+        &self,
+        caller: &Caller,
+        request: &Option<Request>,
         mut wanted: BookingRequest,
         lots: Vec<Lot>,
         claims: Vec<Claim>,
-    ) -> Response {
+    ) -> Attempt {
         let is_plain = lots.is_empty() && claims.is_empty();
         let whole = wanted.quoted.clone().filter(|_| lots.is_empty());
         let quoted =
@@ -124,23 +162,22 @@ impl Handle {
             let command = wanted.command(layout, quoted.claims.clone());
             match self.put(caller.clone(), request.clone(), Intent::Do(Box::new(command))).await {
                 Err(Failure::Refused(_)) => wanted.quoted = None,
-                answer => return self.conclude(caller, request, answer).await,
+                answer => return Attempt::complete(answer),
             }
         }
 
         // An order that is on time joins no long queue for a faster option, unless it was quoted one.
         let is_unquoted = quoted.lots.is_empty();
-        let is_crowded = self.turns.is_crowded(Work::LongQuote);
-        let accepts = if is_unquoted && is_crowded { Accepts::OnTime } else { Accepts::Final };
+        let skips_search = is_unquoted && self.turns.is_crowded(Work::LongQuote, caller);
+        let accepts = if skips_search { Accepts::OnTime } else { Accepts::Final };
+        let is_cut_short = skips_search && wanted.terms.objective == Objective::Fastest;
 
-        let outcome =
-            match self.send(caller.clone(), request.clone(), Intent::Book(wanted.clone()), accepts).await {
-                Err(Failure::Refused(refusal)) if may_overcome(&refusal) => {
-                    Box::pin(self.book_late(&caller, &request, wanted, quoted)).await
-                }
-                outcome => outcome,
-            };
-        self.conclude(caller, request, outcome).await
+        match self.send(caller.clone(), request.clone(), Intent::Book(wanted.clone()), accepts).await {
+            Err(Failure::Refused(refusal)) if may_overcome(&refusal) => {
+                Box::pin(self.book_late(caller, request, wanted, quoted)).await
+            }
+            answer => Attempt { answer, is_cut_short },
+        }
     }
 
     /// Books an order by the full search. If that cannot run because too many wait for it, the order is placed as one lot.
@@ -150,12 +187,20 @@ impl Handle {
         request: &Option<Request>,
         mut wanted: BookingRequest,
         quoted: Proposed,
-    ) -> Response {
+    ) -> Attempt {
         let mut searched = None;
+        let mut is_cut_short = false;
+
         for ahead_s in AHEAD_S {
             // A state from before the wait would lack the bookings of the searches ahead.
-            let Ok(turn) = self.turns.wait_for_turn(Work::LongQuote, caller.clone()).await else { break };
-            let state = self.state(Some(caller.clone()), ahead_s).await?;
+            let Ok(turn) = self.turns.wait_for_turn(Work::LongQuote, caller.clone()).await else {
+                is_cut_short = true;
+                break;
+            };
+            let state = match self.state(Some(caller.clone()), ahead_s).await {
+                Ok(state) => state,
+                Err(failure) => return Attempt::complete(Err(failure)),
+            };
 
             let search = {
                 let buyer = caller.clone();
@@ -181,17 +226,18 @@ impl Handle {
             };
             let answer = self.put(caller.clone(), request.clone(), Intent::Do(Box::new(command))).await;
             if !is_stale(&answer) {
-                return answer;
+                return Attempt::complete(answer);
             }
         }
 
         // Only the planner may refuse, because it knows of repeated requests and of its leadership.
-        match self.put(caller.clone(), request.clone(), Intent::Book(wanted)).await {
+        let answer = match self.put(caller.clone(), request.clone(), Intent::Book(wanted)).await {
             Err(Failure::Refused(refusal)) if may_overcome(&refusal) => {
                 Err(searched.unwrap_or(refusal).into())
             }
             answer => answer,
-        }
+        };
+        Attempt { answer, is_cut_short }
     }
 
     /// The offers of the full search on the state that `state` gives, unless the `fast` ones are final.
@@ -208,7 +254,8 @@ impl Handle {
             return fast;
         }
 
-        if fast.as_ref().is_ok_and(|offers| offers.is_ordinary) && self.turns.is_crowded(Work::LongQuote) {
+        let is_ordinary = fast.as_ref().is_ok_and(|offers| offers.is_ordinary);
+        if is_ordinary && self.turns.is_crowded(Work::LongQuote, &caller) {
             return fast.map(cut_short);
         }
 

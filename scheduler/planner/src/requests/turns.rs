@@ -19,7 +19,7 @@ const QUOTE_WAIT_MAX: Duration = Duration::from_secs(1);
 /// Longest wait of slower work.
 const WAIT_MAX: Duration = Duration::from_secs(5);
 
-/// A queue is crowded when this many tasks wait, which is about a fifth of a second of searches.
+/// A queue is crowded when a new task would wait for this many tasks on each thread, about a fifth of a second of searches.
 pub(crate) const CROWD: usize = 16;
 
 /// A kind of work.
@@ -35,8 +35,11 @@ pub enum Work {
     Report,
 }
 
-/// The permits of one running task.
-pub(crate) type Turn = [OwnedSemaphorePermit; 3];
+/// What a running task holds.
+pub(crate) struct Turn {
+    _permits: [OwnedSemaphorePermit; 3],
+    _in_round: Arc<()>,
+}
 
 /// The queue for one kind of work.
 struct WorkQueue {
@@ -45,8 +48,8 @@ struct WorkQueue {
     /// A task that has waited this long fails with `Overloaded`.
     wait_max: Duration,
     running: Arc<Semaphore>,
-    /// Each waiting task holds a clone.
-    waiting: Arc<()>,
+    /// Each task that is queued or running holds a clone.
+    round: Arc<()>,
 }
 
 /// One caller's limits for one kind of work.
@@ -54,6 +57,13 @@ struct WorkQueue {
 struct CallerLimits {
     admitted: Arc<Semaphore>,
     queued: Arc<Semaphore>,
+}
+
+impl CallerLimits {
+    /// Its waiting and running tasks.
+    fn tasks(&self) -> usize {
+        TURNS_MAX - self.admitted.available_permits()
+    }
 }
 
 /// The queues, and the limits of every caller seen so far. Cheap to clone.
@@ -72,7 +82,7 @@ impl Turns {
             at_once,
             wait_max,
             running: Arc::new(Semaphore::new(at_once)),
-            waiting: Arc::default(),
+            round: Arc::default(),
         };
         let (quotes, long_quotes) =
             (queue(processors, QUOTE_WAIT_MAX), queue(processors.div_ceil(2), WAIT_MAX));
@@ -123,10 +133,11 @@ impl Turns {
             self.callers().entry((kind, caller)).or_insert_with(limits).clone();
         let admitted = admitted.try_acquire_owned().map_err(|_| Failure::Overloaded)?;
 
-        let _waiting = queue.waiting.clone();
         let turn = async {
             let queued = queued.acquire_owned().await?;
-            Ok::<_, AcquireError>([queue.running.clone().acquire_owned().await?, queued, admitted])
+            let in_round = queue.round.clone();
+            let running = queue.running.clone().acquire_owned().await?;
+            Ok::<_, AcquireError>(Turn { _permits: [running, queued, admitted], _in_round: in_round })
         };
         let Ok(Ok(turn)) = tokio::time::timeout(queue.wait_max, turn).await else {
             return Err(Failure::Overloaded);
@@ -134,19 +145,20 @@ impl Turns {
         Ok(turn)
     }
 
-    /// Whether so many tasks wait that optional work should be left out.
-    pub(crate) fn is_crowded(&self, kind: Work) -> bool {
-        let waiting = Arc::strong_count(&self.queues[kind as usize].waiting) - 1;
-        waiting >= CROWD
+    /// Whether this caller's next task would wait so long that optional work should be left out. Another caller's backlog
+    /// does not count, because it waits outside.
+    pub(crate) fn is_crowded(&self, kind: Work, caller: &Caller) -> bool {
+        let queue = &self.queues[kind as usize];
+        let in_round = Arc::strong_count(&queue.round) - 1;
+        let backlog = self.callers().get(&(kind, caller.clone())).map_or(0, CallerLimits::tasks);
+        let rounds = 1 + backlog / queue.at_once;
+
+        in_round * rounds >= CROWD * queue.at_once
     }
 
     /// The most waiting and running tasks of one kind that any caller has. O(callers seen so far).
     pub fn most(&self) -> usize {
-        self.callers()
-            .values()
-            .map(|limits| TURNS_MAX - limits.admitted.available_permits())
-            .max()
-            .unwrap_or(0)
+        self.callers().values().map(CallerLimits::tasks).max().unwrap_or(0)
     }
 
     fn callers(&self) -> MutexGuard<'_, BTreeMap<(Work, Caller), CallerLimits>> {

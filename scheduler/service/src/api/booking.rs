@@ -58,14 +58,18 @@ pub(super) async fn book_under(
         read = Err(missing);
     }
     let terms = read.as_ref().map(|(wish, ..)| wish.terms.clone()).unwrap_or_default();
+    let mut searched = Vec::new();
     let outcome = match read {
         Ok((wish, lots, claims)) => {
             let (buyer, order) = (caller.id.clone(), wish.order.clone());
             let planner = core.planner.booking_once(unique).balancing(is_balanced);
             let booked = planner.book_option(caller.clone(), Some(key), wish, lots, claims).await;
-            booked
+            let booked = booked
                 .inspect_err(|failure| core.insights.count(&buyer, &order, failure))
-                .map_err(status::failure)?
+                .map_err(status::failure)?;
+
+            searched = booked.notes;
+            booked.outcome
         }
         Err(refusal) => core.refuse(caller.clone(), key, refusal).await?,
     };
@@ -73,7 +77,7 @@ pub(super) async fn book_under(
     let whole = outcome.result.as_ref().ok().and_then(|reply| Whole::of(reply.lots()));
     let notes = whole.map(|whole| {
         let of_dates = core.consensus.with_view(|view| notes::of_booking_in(&view.state.0, whole, &terms));
-        [of_dates, automatic.notes(&whole.first.order)]
+        [of_dates, searched, automatic.notes(&whole.first.order)]
     });
     let learned = whole.map(|Whole { first, .. }| {
         core.consensus
