@@ -136,6 +136,13 @@ def accepted_settings(agent: Path, header: str) -> list[str]:
     return re.findall(r"`(\w+)`", text_after("unknown field `unknown`, expected", refusal))
 
 
+def accepted_adapters(agent: Path) -> list[str]:
+    """The adapters that the agent lists when it refuses an unknown one."""
+    config = "[[agent]]\nplant = 'a'\n[[agent.machine]]\nid = 'a'\nadapter = '?'"
+    refusal = output_of(agent, "--config", "agent.toml", "--check-config", files={"agent.toml": config})
+    return re.split(r", | or ", text_after('adapter = "?": expected ', refusal).partition("\n")[0])
+
+
 def settings_table(settings: dict[str, list[str]], old: Table) -> Table:
     """Each setting keeps the note in brackets that it has in the same row of `old`."""
     table = {"Table": "Settings"}
@@ -158,9 +165,14 @@ def agent_settings(agent: Path, old: Table) -> Table:
 
 def adapter_settings(agent: Path, old: Table) -> Table:
     """The settings that all protocols share come first. A protocol is an adapter that has `signals`."""
-    others = {"id", "adapter", "manual", *(header.strip("[]").removeprefix("agent.machine.") for header in AGENT_TABLES)}
+    machine_tables = [header for header in AGENT_TABLES if header.startswith("[agent.machine.")]
+    others = {"id", "adapter", "manual", *(header.strip("[]").rpartition(".")[2] for header in machine_tables)}
     adapters = [name for name in accepted_settings(agent, "[[agent.machine]]") if name not in others]
     accepted = {adapter: accepted_settings(agent, f"[agent.machine.{adapter}]") for adapter in adapters}
+
+    missing = [adapter for adapter in accepted_adapters(agent) if adapter not in ["manual", *adapters]]
+    if missing:
+        sys.exit(f"the adapter table has no row for {', '.join(missing)}")
 
     protocols = {adapter: names for adapter, names in accepted.items() if "signals" in names}
     shared = [name for name in next(iter(protocols.values())) if all(name in names for names in protocols.values())]
