@@ -1,7 +1,7 @@
 /** An enquiry about plates, and the booking of its answer, through the API. */
 
 import { BookingService } from '../../src/gen/millpool/v1/booking_pb';
-import { EnquiryService } from '../../src/gen/millpool/v1/parts_pb';
+import { EnquiryMessageService, EnquiryService } from '../../src/gen/millpool/v1/parts_pb';
 import { PlantProfileService } from '../../src/gen/millpool/v1/plant_profile_pb';
 import type { Cluster } from './cluster';
 import { addShop, BUYER, CONTACT, PLANNER, seedRules } from './jobs';
@@ -39,10 +39,13 @@ export async function bookPlates(cluster: Cluster): Promise<string> {
   const enquiryId = await askForPlates(cluster);
   const buyer = await tokenOf(cluster, BUYER);
   const ofBuyer = cluster.client(EnquiryService, buyer);
-  const ofPlant = cluster.client(EnquiryService, await tokenOf(cluster, PLANNER));
+  const planner = await tokenOf(cluster, PLANNER);
+  const ofPlant = cluster.client(EnquiryService, planner);
 
-  await ofPlant.sendEnquiryMessage({ requestId: id(), enquiryId, plantId, text: QUESTION });
-  await ofBuyer.sendEnquiryMessage({ requestId: id(), enquiryId, plantId, text: REPLY });
+  const say = (token: string, text: string) =>
+    cluster.client(EnquiryMessageService, token).sendEnquiryMessage({ requestId: id(), enquiryId, plantId, text });
+  await say(planner, QUESTION);
+  await say(buyer, REPLY);
 
   const answer = { route: [step('mill', 480)], fenPerPiece: 1800n, oneOffFen: 15_000n, leadDays: LEAD_DAYS };
   await ofPlant.answerEnquiry({ requestId: id(), enquiryId, plantId, text: '需做一套夹具', ...answer });

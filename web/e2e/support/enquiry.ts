@@ -1,6 +1,11 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { Handover } from '../../src/gen/millpool/v1/fulfilment_terms_pb';
-import { type AnswerEnquiryRequestSchema, EnquiryService, EnquiryStage } from '../../src/gen/millpool/v1/parts_pb';
+import {
+  type AnswerEnquiryRequestSchema,
+  EnquiryMessageService,
+  EnquiryService,
+  EnquiryStage,
+} from '../../src/gen/millpool/v1/parts_pb';
 import { PurchaseService } from '../../src/gen/millpool/v1/purchase_pb';
 import type { Cluster } from './cluster';
 import { sample } from './files';
@@ -68,7 +73,9 @@ export async function seedPurchase(cluster: Cluster, names: string[], plantIds: 
 
 /** A plant's side of enquiries, through the API. */
 export async function plantSide(cluster: Cluster, plantId: string) {
-  const service = cluster.client(EnquiryService, await tokenOf(cluster, `planner@${plantId}.example`));
+  const token = await tokenOf(cluster, `planner@${plantId}.example`);
+  const service = cluster.client(EnquiryService, token);
+  const messages = cluster.client(EnquiryMessageService, token);
 
   async function waiting(): Promise<string[]> {
     const { enquiries } = await service.listEnquiries({});
@@ -87,7 +94,7 @@ export async function plantSide(cluster: Cluster, plantId: string) {
 
   async function ask(text: string) {
     const [enquiryId] = await waiting();
-    await service.sendEnquiryMessage({ requestId: id(), enquiryId, plantId, text });
+    await messages.sendEnquiryMessage({ requestId: id(), enquiryId, plantId, text });
   }
 
   return { waiting, answer, ask };

@@ -9,7 +9,7 @@ import { useFormat } from '../lib/format';
 import { load, save } from '../lib/storage';
 import { joined } from '../lib/text';
 import { ProblemAlert } from '../ui/ProblemAlert';
-import { enquiryService } from './api';
+import { messageService } from './api';
 import { passedText, unsharedWith } from './unshared';
 import './conversation.css';
 
@@ -53,7 +53,7 @@ function MessageBox({ enquiry, plant, isBuyer, onSent, storageKey }: Props & { s
   const [text, setText] = useState(() => load<string>('sessionStorage', storageKey) ?? '');
   const [isOpened, setOpened] = useState(false);
   const write = useWrite((message: string, requestId) =>
-    enquiryService.sendEnquiryMessage({ requestId, enquiryId: enquiry.id, plantId: plant.plantId, text: message }),
+    messageService.sendEnquiryMessage({ requestId, enquiryId: enquiry.id, plantId: plant.plantId, text: message }),
   );
 
   function change(typed: string): void {

@@ -81,6 +81,7 @@ const AUDIENCES: [Audience; 5] = [
             "FulfilmentService",
             "DrawingService",
             "EnquiryService",
+            "EnquiryMessageService",
             "InboxService",
             "BillingService",
             "AccountingService",

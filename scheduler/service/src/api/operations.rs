@@ -82,14 +82,16 @@ operations! {
             [Buyer(Planner), Operator], leader(super::parts::enquiries::open);
         AnswerEnquiry answer_enquiry(AnswerEnquiryRequest) -> AnswerEnquiryResponse,
             [Member(Planner)], leader(super::parts::answering::answer), at |r| Plant(&r.plant_id);
-        SendEnquiryMessage send_enquiry_message(SendEnquiryMessageRequest) -> SendEnquiryMessageResponse,
-            [Buyer(Planner), Member(Planner), Operator], leader(super::parts::enquiries::send_message), at |_| Seen;
         CloseEnquiry close_enquiry(CloseEnquiryRequest) -> CloseEnquiryResponse,
             [Buyer(Planner), Operator], leader(super::parts::enquiries::close);
         GetEnquiry get_enquiry(GetEnquiryRequest) -> GetEnquiryResponse,
             [Buyer(Any), Member(Planner), Operator], local(super::parts::enquiries::get), at |_| Seen;
         ListEnquiries list_enquiries(ListEnquiriesRequest) -> ListEnquiriesResponse,
             [Buyer(Any), Member(Planner), Operator], local(super::parts::enquiries::list), at |_| Seen;
+    }
+    EnquiryMessageService in enquiry_message_service_server {
+        SendEnquiryMessage send_enquiry_message(SendEnquiryMessageRequest) -> SendEnquiryMessageResponse,
+            [Buyer(Planner), Member(Planner), Operator], leader(super::parts::enquiries::send_message), at |_| Seen;
     }
     SlotService in slot_service_server {
         ListSlots list_slots(ListSlotsRequest) -> ListSlotsResponse,

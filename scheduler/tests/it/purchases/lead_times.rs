@@ -4,6 +4,7 @@ use super::booked_fen;
 use super::shop::{Shop, answer, untimed};
 use crate::harness::*;
 use crate::quotations::refusal;
+use millpool_proto::v1::enquiry_message_service_client::EnquiryMessageServiceClient;
 use millpool_proto::v1::enquiry_service_client::EnquiryServiceClient;
 use millpool_proto::v1::fulfilment_service_client::FulfilmentServiceClient;
 use millpool_proto::v1::{self, RowStage::*};
@@ -73,7 +74,9 @@ async fn say(shop: &Shop, token: &str, row: &v1::PurchaseRow, text: &str) -> Res
         plant_id: "p-1".into(),
         text: text.into(),
     };
-    api(shop, token).send_enquiry_message(request).await.map(drop)
+    let line = shop.cluster.client(shop.node, token).line();
+
+    EnquiryMessageServiceClient::new(line).send_enquiry_message(request).await.map(drop)
 }
 
 async fn todos(shop: &Shop, token: &str) -> v1::ListTodosResponse {

@@ -1,4 +1,4 @@
-//! `EnquiryService`.
+//! `EnquiryService` and `EnquiryMessageService`.
 
 use super::{command, counted_page, current, shown};
 use crate::api::enquiry_view::{ID_PREFIX, View, unlisted};

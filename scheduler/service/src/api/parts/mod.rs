@@ -1,4 +1,4 @@
-//! `PartLibraryService` and `EnquiryService`.
+//! `PartLibraryService`, `EnquiryService` and `EnquiryMessageService`.
 
 pub(super) mod answering;
 pub(super) mod enquiries;
