@@ -27,7 +27,7 @@ pub(crate) struct BuyArgs {
     /// Mass of the raw workpiece, e.g. 3kg
     #[arg(long, value_parser = flag(parse::mass_g))]
     mass: u64,
-    /// The first step to buy: its number, its name, or its position as in pos2. Steps that have started are
+    /// The first step to buy: its position from 1, its name, or a number as in op10. Steps that have started are
     /// skipped [default: the first]
     #[arg(long, value_name = "STEP")]
     from_step: Option<String>,

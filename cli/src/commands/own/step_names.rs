@@ -1,4 +1,4 @@
-//! How people name a step: by the shop's number, its label, its name or its position.
+//! How people name a step: by its position, the shop's number, its label or its name.
 
 use super::draft::DraftArgs;
 use super::lookup;
@@ -14,7 +14,7 @@ use millpool_tables::text::fold;
 pub(crate) struct StepArgs {
     /// The order's reference or id
     order: String,
-    /// The step: its number as 'own show' prints it, its name, or its position from 1 as in pos2
+    /// The step: its position from 1, its name, or the shop's number as in op10
     step: String,
     #[command(flatten)]
     pub(super) draft: DraftArgs,
@@ -39,9 +39,9 @@ impl StepArgs {
     /// Like `find`, but an outside step's number also names the step before it.
     pub(super) async fn find_before_outside(&self, context: &mut Context<'_>) -> Result<NamedStep, Failure> {
         let (order, views) = lookup::open_order(&self.order, context).await?;
-        let index = match before_outside(&self.step, &order) {
-            Some(index) => index,
-            None => resolve(&self.step, &order, context)?,
+        let index = match resolve(&self.step, &order, context) {
+            Ok(index) => index,
+            Err(unknown) => before_outside(&self.step, &order).ok_or(unknown)?,
         };
         let view = views.into_iter().nth(index as usize).unwrap_or_default();
 
@@ -56,15 +56,17 @@ impl NamedStep {
     }
 }
 
-/// The index of the step that `text` names. Says so if a number that no step has is read as a position.
+/// The index of the step that `text` names. Warns if a position is also another step's number.
 pub(super) fn resolve(text: &str, order: &OwnOrder, context: &mut Context<'_>) -> Result<u32, Failure> {
     let index = index_of(text, order)?;
 
-    if fold(text).parse::<u32>().is_ok() && !is_named(order, index, &fold(text)) {
+    if let Ok(other) = index_of(&format!("op{text}"), order)
+        && other != index
+    {
         context.output.notice(format!(
-            "{} has no step {text}, so that is read as a position: '{}'.",
-            order.reference,
-            label_in(order, index)
+            "Step {text} is read as a position: '{}'. For '{}', write op{text}.",
+            label_in(order, index),
+            label_in(order, other)
         ))?;
     }
     Ok(index)
@@ -74,27 +76,29 @@ pub(super) fn resolve(text: &str, order: &OwnOrder, context: &mut Context<'_>) -
 pub(super) fn argument(order: &OwnOrder, index: u32) -> String {
     let own_number = order.steps.get(index as usize).map(|step| number(step, index)).unwrap_or_default();
     let is_plain = own_number.chars().all(|c| c.is_ascii_alphanumeric() || c == '.');
+    let prefixed = format!("op{own_number}");
 
-    if is_plain && index_of(&own_number, order) == Ok(index) {
-        own_number
-    } else {
-        format!("pos{}", index + 1)
-    }
+    [own_number, prefixed]
+        .into_iter()
+        .find(|text| is_plain && index_of(text, order) == Ok(index))
+        .unwrap_or_else(|| (index + 1).to_string())
 }
 
-/// The shop's numbers come first, then positions, and then names.
+/// Positions come first, because released scripts rely on them. Then come the shop's numbers, and then names.
 fn index_of(text: &str, order: &OwnOrder) -> Result<u32, String> {
     let count = order.steps.len() as u32;
     let wanted = fold(text);
+
+    if let Ok(position) = wanted.parse::<u32>()
+        && (1..=count).contains(&position)
+    {
+        return Ok(position - 1);
+    }
+
     let mut matches: Vec<_> =
         (0..count).filter(|index| is_same_number(&order.steps[*index as usize].number, &wanted)).collect();
-
     if matches.is_empty() {
-        let position = wanted.strip_prefix("pos").unwrap_or(&wanted).parse::<u32>().ok();
-        matches = match position.filter(|position| (1..=count).contains(position)) {
-            Some(position) => vec![position - 1],
-            None => (0..count).filter(|index| is_named(order, *index, &wanted)).collect(),
-        };
+        matches = (0..count).filter(|index| is_named(order, *index, &wanted)).collect();
     }
 
     let problem = match matches[..] {
@@ -104,9 +108,7 @@ fn index_of(text: &str, order: &OwnOrder) -> Result<u32, String> {
     };
 
     let steps: Vec<_> = (0..count).map(|index| listed(order, index)).collect();
-    let is_numbered = order.steps.iter().any(|step| !step.number.is_empty());
-    let range = if is_numbered { String::new() } else { format!(" 1 to {count}:") };
-    Err(format!("step '{text}' {problem}; {} has steps{range} {}", order.reference, steps.join(", ")))
+    Err(format!("step '{text}' {problem}; {} has steps 1 to {count}: {}", order.reference, steps.join(", ")))
 }
 
 fn listed(order: &OwnOrder, index: u32) -> String {
@@ -169,9 +171,9 @@ mod tests {
     }
 
     #[test]
-    fn the_shop_s_number_comes_before_a_position() {
-        let numbers = [("0", 0), ("1", 1), ("op1", 1), ("OP20", 2), ("20", 2)];
-        let positions = [("pos1", 0), ("POS2", 1), ("3", 2)];
+    fn a_position_comes_before_the_shop_s_number() {
+        let numbers = [("0", 0), ("op1", 1), ("OP20", 2), ("20", 2)];
+        let positions = [("1", 0), ("2", 1), ("3", 2)];
         let names = [("下料", 0), ("1 turn", 1)];
 
         for (text, index) in numbers.into_iter().chain(positions).chain(names) {
@@ -183,18 +185,18 @@ mod tests {
     fn a_route_without_numbers_counts_from_1() {
         let order = OwnOrder { steps: vec![OwnStep::default(); 2], ..order() };
 
-        assert_eq!(["1", "op2", "pos2"].map(|text| index_of(text, &order)), [Ok(0), Ok(1), Ok(1)]);
+        assert_eq!(["1", "op2", "2"].map(|text| index_of(text, &order)), [Ok(0), Ok(1), Ok(1)]);
         assert!(index_of("3", &order).unwrap_err().contains("has steps 1 to 2"));
     }
 
     #[test]
     fn a_suggested_argument_names_its_step() {
         let mut order = order();
-        assert_eq!([0, 1, 2].map(|index| argument(&order, index)), ["0", "1", "0020"]);
+        assert_eq!([0, 1, 2].map(|index| argument(&order, index)), ["0", "op1", "0020"]);
 
         order.steps[0].number = "20".into();
         order.steps[1].number = "a;b".into();
-        assert_eq!([0, 1, 2].map(|index| argument(&order, index)), ["pos1", "pos2", "pos3"]);
+        assert_eq!([0, 1, 2].map(|index| argument(&order, index)), ["1", "2", "3"]);
     }
 
     #[test]
@@ -204,14 +206,18 @@ mod tests {
 
         assert_eq!(index_of("电镀", &order), Ok(1));
         assert_eq!(index_of("电镀厂", &order), Ok(1));
-        assert_eq!(["op10", "2", "op30"].map(|text| before_outside(text, &order)), [Some(1), Some(1), None]);
+        assert_eq!(
+            ["op10", "op2", "op30"].map(|text| before_outside(text, &order)),
+            [Some(1), Some(1), None]
+        );
         assert!(index_of("paint", &order).unwrap_err().contains("'1 turn' (then outside: '电镀 电镀厂')"));
     }
 
     #[test]
     fn an_unknown_or_ambiguous_step_is_refused_with_the_route() {
         for (text, problem) in [("turn", "fits several steps"), ("4", "is unknown"), ("", "is unknown")] {
-            let expected = format!("step '{text}' {problem}; A has steps '0 下料', '1 turn', '0020 turn'");
+            let expected =
+                format!("step '{text}' {problem}; A has steps 1 to 3: '0 下料', '1 turn', '0020 turn'");
             assert_eq!(index_of(text, &order()), Err(expected));
         }
     }
