@@ -15,7 +15,7 @@ use command::log::Log;
 use command::{explain, input, output, signals};
 use millpool_solver::{Options, Problem, Solution, SolveError, solve, solve_problem};
 
-/// mimalloc uses huge pages, which speed up the search of large instances.
+/// The same allocator as the coordinator's. `MIMALLOC_ALLOW_THP=1` turns on huge pages.
 #[global_allocator]
 static MEMORY: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
