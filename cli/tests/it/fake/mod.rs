@@ -32,6 +32,7 @@ use millpool_proto::v1::*;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
+use tokio::net::TcpSocket;
 use tokio::sync::broadcast;
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::service::InterceptorLayer;
@@ -140,6 +141,16 @@ pub struct FakeNode {
     faults: Arc<Mutex<VecDeque<Fault>>>,
     calls: Arc<Mutex<Vec<&'static str>>>,
     runtime: std::option::Option<tokio::runtime::Runtime>,
+    /// Keeps the port after a kill, so that another test's node cannot answer there.
+    _reserved: TcpSocket,
+}
+
+/// A bound socket that refuses connections until a listener shares its port.
+fn reserve_port() -> TcpSocket {
+    let socket = TcpSocket::new_v4().unwrap();
+    socket.set_reuseaddr(true).unwrap();
+    socket.bind("127.0.0.1:0".parse().unwrap()).unwrap();
+    socket
 }
 
 impl Cluster {
@@ -156,7 +167,8 @@ impl Cluster {
     pub fn start_secured(&self, id: u64, tls: std::option::Option<ServerTlsConfig>) -> FakeNode {
         let runtime =
             tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().unwrap();
-        let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let reserved = reserve_port();
+        let listener = std::net::TcpListener::bind(reserved.local_addr().unwrap()).unwrap();
         listener.set_nonblocking(true).unwrap();
         let address = listener.local_addr().unwrap().to_string();
         let (faults, calls) = (Arc::default(), Arc::default());
@@ -205,7 +217,7 @@ impl Cluster {
             voter: true,
             matched_index: 0,
         });
-        FakeNode { address, faults, calls, runtime: Some(runtime) }
+        FakeNode { address, faults, calls, runtime: Some(runtime), _reserved: reserved }
     }
 
     /// Changes a booking and wakes the watches.
