@@ -111,7 +111,7 @@ CRATES ?= alliance audit cli files locales messages meters metrics node-agent pa
 
 semver: setup ## Compare the public Rust items with the last release's [CRATES="cli solver"]
 	$(say) "Rust compatibility"
-	@$(CARGO_TOOL) semver-checks 0.51.0
+	@$(CARGO_TOOL) semver-checks 0.52.0
 	@$(WITH_TOOLS) .ci/semver $(RELEASED) $(CRATES)
 
 web-lint: web-client ## ESLint, Prettier and tsc on the web app

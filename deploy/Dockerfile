@@ -1,7 +1,7 @@
 # From the repository's root:
 #   docker build -f deploy/Dockerfile --build-arg MILLPOOL_COMMIT=$(git rev-parse --short=8 HEAD) -t millpool:local .
 # The other arguments name mirrors; see docs/operators/containers.md.
-ARG RUST_IMAGE=rust:1-bookworm
+ARG RUST_IMAGE=rust:1.100-bookworm
 ARG BASE_IMAGE=debian:bookworm-slim
 
 FROM $RUST_IMAGE AS build

@@ -1,6 +1,8 @@
 //! Compiles every .proto beneath `proto/` with protox (no protoc needed), and keeps the
 //! descriptor set for gRPC reflection and for the test that walks the services.
 
+// Not called; see the workspace's Cargo.toml.
+use cc as _;
 use prost::Message as _;
 use std::path::{Path, PathBuf};
 

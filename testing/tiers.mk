@@ -115,7 +115,7 @@ COMMON_INPUTS := Makefile testing/tiers.mk Cargo.toml Cargo.lock .cargo .config
 WEB_INPUTS := web proto support/locales
 
 test-setup-scripts.inputs := .ci deploy web/scripts node-agent/tests/counterparts
-test-protocols.inputs := node-agent proto support/files support/metrics testing/kit testing/fuzz
+test-protocols.inputs := node-agent proto support/files support/metrics support/tls testing/kit testing/fuzz
 test-operations.inputs := scheduler alliance/src cli proto deploy support testing/kit
 test-load.inputs := benches alliance/src deploy/demo scheduler/planner scheduler/service solver cli/src/client proto
 test-sequences.inputs := alliance

@@ -4,12 +4,10 @@
 # complete last, so the next run repeats an installation that failed or was interrupted.
 
 has_recent_node() {
-    node -e 'const [major, minor] = process.versions.node.split(".").map(Number);
-        const isRecent = major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19);
-        process.exit(isRecent ? 0 : 1)' 2>/dev/null
+    node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' 2>/dev/null
 }
 
-# Debian 12 has Node.js 18, which the build tools do not support.
+# Debian's Node.js is older than the build needs.
 provide_node() {
     has_recent_node && return
 
@@ -18,7 +16,7 @@ provide_node() {
 
     # The package's install script downloads the program.
     rm -rf .node &&
-        npm install --loglevel=error --no-audit --no-fund --ignore-scripts=false --prefix .node node@22 &&
+        npm install --loglevel=error --no-audit --no-fund --ignore-scripts=false --prefix .node node@26 &&
         hash -r &&
         has_recent_node &&
         touch .node/.complete

@@ -4,8 +4,7 @@ use millpool_messages::{Message, msg};
 use millpool_proto::v1::TypedMessage;
 /// Truncates text to at most `bytes_max` bytes, at a character boundary.
 pub fn cut(text: &str, bytes_max: usize) -> &str {
-    let end = (0..=bytes_max.min(text.len())).rev().find(|end| text.is_char_boundary(*end));
-    &text[..end.unwrap_or(0)]
+    &text[..text.floor_char_boundary(bytes_max)]
 }
 
 /// The typed form of a sentence that came from a message; `None` for any other text.

@@ -24,7 +24,7 @@ pub fn config(ca_pem: &[u8], identity_pem: Option<&(Vec<u8>, Vec<u8>)>) -> Optio
     let trusted: Vec<_> = CertificateDer::pem_slice_iter(ca_pem).collect::<Result<_, _>>().ok()?;
     let mut roots = RootCertStore::empty();
     trusted.iter().try_for_each(|certificate| roots.add(certificate.clone())).ok()?;
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = Arc::new(millpool_tls::provider());
     let webpki =
         WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider.clone()).build().ok()?;
     let builder = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions().ok()?;

@@ -79,8 +79,7 @@ pub(crate) struct Client {
 
 impl Client {
     pub fn new(endpoint: Endpoint, timeout: Duration) -> reqwest::Result<Self> {
-        // This fails only if a provider is installed already.
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        millpool_tls::install_provider();
         let builder = reqwest::Client::builder()
             .no_proxy()
             .redirect(reqwest::redirect::Policy::none())

@@ -34,8 +34,7 @@ pub struct Endpoint {
 
 /// A client that trusts only the given authorities, and uses no proxy and follows no redirect.
 pub(super) fn client(ca_pem: Option<&[u8]>) -> Result<Client, reqwest::Error> {
-    // It fails only if a provider is installed already.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    millpool_tls::install_provider();
     let builder = match ca_pem.and_then(|ca_pem| tls::config(ca_pem, None)) {
         Some(config) => Client::builder().tls_backend_preconfigured(config),
         // Trusts nobody, or reports what is wrong with the file.

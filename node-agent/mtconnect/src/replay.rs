@@ -491,7 +491,7 @@ fn read_lines(text: &str, device: &Device, options: &Options) -> Vec<Line> {
             add(*item, rest);
             continue;
         }
-        for pair in fields[1..].chunks_exact(2) {
+        for pair in fields[1..].as_chunks::<2>().0 {
             if let Some(item) = items.get(pair[0]) {
                 add(*item, &pair[1..]);
             }

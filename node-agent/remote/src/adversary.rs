@@ -600,7 +600,7 @@ impl World {
             _ => {
                 let verb = VERBS[self.rng.between(0, VERBS.len() as u64 - 1) as usize];
                 let wants = matches!(verb, Verb::Store | Verb::Update) && self.rng.happens(800);
-                let sha256 = Some(sha256).filter(|_| self.rng.happens(400));
+                let sha256 = self.rng.happens(400).then_some(sha256);
                 Action::Machine(verb, wants.then_some(RequestedProgram { name, sha256 }))
             }
         }

@@ -114,8 +114,8 @@ fn recorded(shdr: &str, conditions: &[&str]) -> Stretches {
                 standing.remove(&(fields[1].to_owned(), code.to_owned()));
             }
         } else {
-            for pair in fields[1..].chunks_exact(2) {
-                values.insert(pair[0].to_owned(), pair[1].to_owned());
+            for &[name, value] in fields[1..].as_chunks::<2>().0 {
+                values.insert(name.to_owned(), value.to_owned());
             }
         }
         let instant = ms(fields[0]);

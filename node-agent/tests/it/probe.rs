@@ -82,7 +82,7 @@ async fn probe_https(
 ) -> Result<String, String> {
     use std::io::{Read as _, Write as _};
     let key = rustls::pki_types::PrivatePkcs8KeyDer::from(key.serialize_der());
-    let config = rustls::ServerConfig::builder_with_provider(rustls::crypto::ring::default_provider().into());
+    let config = rustls::ServerConfig::builder_with_provider(millpool_tls::provider().into());
     let config = config.with_safe_default_protocol_versions().unwrap().with_no_client_auth();
     let config =
         std::sync::Arc::new(config.with_single_cert(vec![certificate.der().clone()], key.into()).unwrap());

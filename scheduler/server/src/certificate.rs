@@ -38,7 +38,7 @@ fn verify(cert: &Path, authority: &Path, host: Option<&str>) -> Result<(), Box<d
     let (own, between) = chain.split_first().ok_or("there is no certificate in it")?;
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(CertificateDer::pem_slice_iter(&authority).filter_map(Result::ok));
-    let (roots, provider) = (Arc::new(roots), Arc::new(rustls::crypto::ring::default_provider()));
+    let (roots, provider) = (Arc::new(roots), Arc::new(millpool_tls::provider()));
     let now = UnixTime::now();
     let members_only =
         WebPkiClientVerifier::builder_with_provider(roots.clone(), provider.clone()).build()?;

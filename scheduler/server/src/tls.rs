@@ -7,7 +7,6 @@ use crate::consensus::{Transport, limits};
 use crate::failed::{Failed, unread};
 use futures::stream::BoxStream;
 use futures::{Stream, StreamExt as _};
-use rustls::crypto::ring::default_provider;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
 use rustls::server::{ClientHello, ResolvesServerCert, WebPkiClientVerifier};
@@ -56,7 +55,7 @@ impl Renewable {
         protocols: &[&str],
         client_ca: Option<&[u8]>,
     ) -> Result<Arc<ServerConfig>, Failed> {
-        let provider = Arc::new(default_provider());
+        let provider = Arc::new(millpool_tls::provider());
         let verifier = match client_ca {
             None => WebPkiClientVerifier::no_client_auth(),
             Some(pem) => {
@@ -118,7 +117,7 @@ fn load([cert, key]: &[(&'static str, PathBuf); 2]) -> Result<(Arc<CertifiedKey>
 /// A chain with its key. It fails if they do not belong together.
 pub(crate) fn certified_key(chain_pem: &[u8], key_pem: &[u8]) -> anyhow::Result<CertifiedKey> {
     let chain = CertificateDer::pem_slice_iter(chain_pem).collect::<Result<_, _>>()?;
-    Ok(CertifiedKey::from_der(chain, PrivateKeyDer::from_pem_slice(key_pem)?, &default_provider())?)
+    Ok(CertifiedKey::from_der(chain, PrivateKeyDer::from_pem_slice(key_pem)?, &millpool_tls::provider())?)
 }
 
 /// When a certificate becomes valid and when it expires, seconds since the Unix epoch.

@@ -66,7 +66,7 @@ impl Reply {
 }
 
 pub fn client() -> reqwest::ClientBuilder {
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    millpool_tls::install_provider();
     reqwest::Client::builder().no_proxy().timeout(PATIENCE)
 }
 

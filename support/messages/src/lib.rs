@@ -18,6 +18,8 @@ mod metadata;
 mod printable;
 mod sentences;
 
+use workspace_hack as _;
+
 pub use convert::{List, ToArg};
 pub use message::{Arg, Message};
 pub use printable::printable;

@@ -11,6 +11,7 @@ mod visible;
 
 use anyhow::{Context as _, bail};
 use std::path::Path;
+use workspace_hack as _;
 
 fn main() -> anyhow::Result<()> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();

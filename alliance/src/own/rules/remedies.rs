@@ -259,11 +259,11 @@ impl Editor<'_> {
         };
         let first = route.iter().rposition(is_certain).map_or(0, |k| k + 1);
 
-        for k in first..=last.k {
+        for (k, step) in order.steps.iter().enumerate().take(last.k + 1).skip(first) {
             for run in self.runs_at(last.row, k) {
                 let task = self.task(run);
                 if task.has_implied_finish() {
-                    task.undo_implied_finish(&order.steps[k], assumes_progress, at);
+                    task.undo_implied_finish(step, assumes_progress, at);
                 }
                 if !task.outside.is_reported && task.outside.stage == OutsideStage::Returned {
                     task.outside = Default::default();

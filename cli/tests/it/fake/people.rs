@@ -33,7 +33,7 @@ impl PeopleService for Service {
                 .get(&request.login)
                 .cloned()
                 .ok_or_else(|| Status::not_found("no such login"))?;
-            let person = Some(person).filter(|_| request.action() != PersonAction::Remove);
+            let person = (request.action() != PersonAction::Remove).then_some(person);
             let invitation =
                 if request.action() == PersonAction::Reset { "second-secret" } else { "" }.to_owned();
             state.person_updates.push(request);

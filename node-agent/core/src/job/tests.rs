@@ -137,7 +137,7 @@ fn a_day_written_up_in_the_evening_is_told_as_it_was_listed() {
         follower.set_items(listed(&Vec::from_iter(second.into_iter().chain([("third", 120)]))));
         assert!(follower.next(EVENING, 0).is_some_and(|next| next.booking_id == "third"));
         let name = Named { booking_id: "second".into(), operation: Some(0) };
-        write_up(&mut follower, 80, 140, Some(&name).filter(|_| named));
+        write_up(&mut follower, 80, 140, named.then_some(&name));
         write_up(&mut follower, 140, 200, None);
         assert_eq!(
             describe(told),

@@ -55,7 +55,7 @@ impl Reporter {
                 }
                 Err(status) if status.code() == Code::Unimplemented => {
                     tracing::debug!(plant, "this coordinator's release does not accept fault reports");
-                    return std::future::pending().await;
+                    std::future::pending::<()>().await;
                 }
                 Err(status) => {
                     if !std::mem::replace(&mut is_failing, true) {

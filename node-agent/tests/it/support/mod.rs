@@ -142,7 +142,7 @@ impl Coordinator {
 
     /// Serves over TLS with a new certificate for `host`, which it returns with its address.
     pub async fn serve_tls(&self, host: &str) -> (SocketAddr, String) {
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        millpool_tls::install_provider();
         let key = rcgen::KeyPair::generate().unwrap();
         let pem = rcgen::CertificateParams::new([host.to_owned()]).unwrap().self_signed(&key).unwrap().pem();
         let tls = ServerTlsConfig::new().identity(Identity::from_pem(&pem, key.serialize_pem()));

@@ -91,7 +91,7 @@ async fn a_node_joins_by_a_snapshot_while_entries_are_committed() {
     network.start(4, short_log).await;
 
     let keep_proposing = async {
-        for n in 0.. {
+        for n in 0..u64::MAX {
             leader.propose(entry(n, ENTRY_BYTES), None).await.expect("it is committed");
         }
     };

@@ -195,8 +195,7 @@ async fn user_info(
 
 /// One request to the provider. Redirects are not followed.
 async fn send(request: HttpRequest) -> Result<HttpResponse, reqwest::Error> {
-    // It fails only if a provider is installed already.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    millpool_tls::install_provider();
     let client = reqwest::Client::builder()
         .redirect(reqwest::redirect::Policy::none())
         .timeout(PROVIDER_TIMEOUT)

@@ -57,8 +57,7 @@ impl Authority {
                 key.ok_or_else(|| io::Error::other("accepted: a P-256 private key in PKCS #8, PEM"))
             })
             .map_err(|source| unread("acme_key_file", &settings.key_file, source))?;
-        // It fails only if a provider is installed already.
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        millpool_tls::install_provider();
         let mut client = reqwest::Client::builder()
             .user_agent(USER_AGENT)
             .no_proxy()

@@ -21,8 +21,7 @@ const RESPONSE_BYTES_MAX: usize = 4096;
 
 /// A client that reaches only the host in the URL: it uses no proxy and follows no redirect.
 pub(super) fn client() -> Result<Client> {
-    // It fails only if a provider is installed already.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    millpool_tls::install_provider();
     Ok(Client::builder().no_proxy().redirect(reqwest::redirect::Policy::none()).timeout(TIMEOUT).build()?)
 }
 

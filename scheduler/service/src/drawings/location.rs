@@ -53,8 +53,7 @@ impl Location {
                 )))
             }
             Location::S3(bucket) => {
-                // It fails only if a provider is installed already.
-                let _ = rustls::crypto::ring::default_provider().install_default();
+                millpool_tls::install_provider();
                 let host = bucket.endpoint.split_once("://").map_or("", |(_, host)| host);
                 let options = ClientOptions::new().with_allow_http(bucket.endpoint.starts_with("http://"));
                 let store = AmazonS3Builder::new()

@@ -19,9 +19,11 @@ pub(super) fn mark(draft: &mut Draft, kind: Kind) {
         let is_ordinal = |c: char| c.is_numeric() || "第道一二三四五六七八九十".contains(c);
         // "工序1工时" is a time.
         let names = [name.replace(is_ordinal, ""), name.rsplit(is_ordinal).next().unwrap_or(name).to_owned()];
-        let known = Some(candidate.column.clone())
-            .filter(|_| candidate.read)
-            .or_else(|| names.iter().find_map(|name| named(&format!("{name}{unit}"), kind)));
+        let known = if candidate.read {
+            Some(candidate.column.clone())
+        } else {
+            names.iter().find_map(|name| named(&format!("{name}{unit}"), kind))
+        };
         if let Some(column) = known
             .filter(|column| NAMES.iter().chain(&TIMES).chain(&OTHERS).any(|field| *field == column.field))
         {

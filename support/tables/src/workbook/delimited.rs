@@ -52,8 +52,7 @@ pub(super) fn read(bytes: &[u8], budget: &mut Budget) -> Result<Sheet, String> {
 
 /// The separator that gives the most known column names in one row; among equals, the most frequent.
 fn detect(text: &str) -> char {
-    let end = (0..=SAMPLE_BYTES.min(text.len())).rfind(|at| text.is_char_boundary(*at)).unwrap_or(0);
-    let sample = &text[..end];
+    let sample = &text[..text.floor_char_boundary(SAMPLE_BYTES)];
     let score = |separator: &char| {
         let rows = rows(&normalised(sample, *separator).0, HEADER_ROWS_MAX, &mut Budget::default())
             .unwrap_or_default();

@@ -58,7 +58,7 @@ async fn mock(orders: Orders) -> Authority {
     });
     tokio::spawn(axum::serve(listener, app).into_future());
 
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    millpool_tls::install_provider();
     let client = reqwest::Client::builder().no_proxy().build().unwrap();
     Authority { directory, account_key: KeyPair::generate().unwrap(), client }
 }
