@@ -13,6 +13,7 @@ package is absent, the peer's columns say so. Tables are Markdown, on standard o
 import argparse
 import csv
 import json
+import os
 import statistics
 import subprocess
 import sys
@@ -22,8 +23,9 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.append(str(HERE / "../../solver/tests"))
 import recount
-SOLVE = HERE / "../../target/release/millpool-solve"
-INSTANCE = HERE / "../../target/release/examples/alliance_instance"
+RELEASE = Path(os.environ.get("CARGO_TARGET_DIR", HERE / "../../target")) / "release"
+SOLVE = RELEASE / "millpool-solve"
+INSTANCE = RELEASE / "examples/alliance_instance"
 PEER_VERSION = "9.15.6755"
 
 

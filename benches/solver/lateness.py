@@ -22,7 +22,7 @@ import tempfile
 from collections.abc import Callable
 from pathlib import Path
 
-from plants import ROOT, Json, generated, head, machine_shop, operation, output, plant, row
+from plants import RELEASE, Json, generated, head, machine_shop, operation, output, plant, row
 
 METHODS = {"whole": [], "no-highs": ["--without", "milp"], "no-lp": ["--without", "bound"], "no-search": ["--without", "search"]}
 WORKLOADS = ["shop", "large:bel00", "linked:1000:101", "busy:1000:101", "tooled:300:101"]
@@ -161,8 +161,8 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("workloads", nargs="*", default=WORKLOADS)
     parser.add_argument("--data", type=Path, default=Path(), help="the public data folder")
-    parser.add_argument("--solver", type=Path, default=ROOT / "target/release/millpool-solve")
-    parser.add_argument("--generator", type=Path, default=ROOT / "target/release/examples/busy_plant")
+    parser.add_argument("--solver", type=Path, default=RELEASE / "millpool-solve")
+    parser.add_argument("--generator", type=Path, default=RELEASE / "examples/busy_plant")
     parser.add_argument("--baseline", type=Path, help="another build of millpool-solve to compare with")
     parser.add_argument("--methods", nargs="*", choices=METHODS, default=["whole", "no-lp"])
     parser.add_argument("--seconds", type=float, default=10, help="for each solve")

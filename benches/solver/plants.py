@@ -13,6 +13,7 @@ import csv
 import itertools
 import json
 import math
+import os
 import random
 import shlex
 import statistics
@@ -23,6 +24,7 @@ from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
+RELEASE = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "release"
 DAY = 1440
 Json = dict[str, Any]
 
@@ -220,7 +222,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("kind", choices=kinds)
     parser.add_argument("--data", type=Path, default=Path(), help="the public data folder")
-    parser.add_argument("--solver", type=Path, default=ROOT / "target/release/millpool-solve")
+    parser.add_argument("--solver", type=Path, default=RELEASE / "millpool-solve")
     parser.add_argument("--seconds", type=float, help="for each solve")
     parser.add_argument("--threads", type=int, default=2)
     parser.add_argument("--seed", type=int, default=101, help="of the generated plants")
