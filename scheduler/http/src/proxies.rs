@@ -62,6 +62,7 @@ fn address(hop: &[u8]) -> Option<IpAddr> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use axum::http::HeaderValue;
 
     #[test]
     fn the_client_is_the_last_untrusted_address() {
@@ -77,7 +78,9 @@ mod tests {
         ] {
             let headers = lines
                 .iter()
-                .map(|line| ("x-forwarded-for".parse().unwrap(), line.parse().unwrap()))
+                .map(|line| {
+                    ("x-forwarded-for".parse().unwrap(), HeaderValue::from_bytes(line.as_bytes()).unwrap())
+                })
                 .collect();
             assert_eq!(proxies.client(peer.parse().unwrap(), &headers).to_string(), client, "{lines:?}");
         }

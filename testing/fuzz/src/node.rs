@@ -91,6 +91,9 @@ pub(crate) async fn leader() -> Core {
     core
 }
 
+/// How tonic refuses a request before any handler sees it. gRPC prescribes the code `Internal` for these.
+const UNREAD_REQUESTS: [&str; 3] = ["failed to decode", "Missing", "More than one request message"];
+
 /// One call, and its first answers. Whatever was sent, it does not end by accident.
 pub(crate) async fn ask(
     services: Routes,
@@ -112,9 +115,7 @@ pub(crate) async fn ask(
     let answered = tokio::time::timeout(PATIENCE, answered).await;
     let answered = answered.unwrap_or_else(|_| panic!("{path} has not answered within {PATIENCE:?}"));
     if let Err(status) = answered {
-        // So tonic calls what is not a message at all.
-        let not_read =
-            status.message().starts_with("failed to decode") || status.message().starts_with("Missing");
+        let not_read = UNREAD_REQUESTS.iter().any(|start| status.message().starts_with(start));
         assert!(!is_accident(status.code()) || not_read, "{path}: {status:?}");
     }
     heard
