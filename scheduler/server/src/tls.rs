@@ -7,6 +7,7 @@ use crate::consensus::{Transport, limits};
 use crate::failed::{Failed, unread};
 use futures::stream::BoxStream;
 use futures::{Stream, StreamExt as _};
+use rcgen::{KeyPair, PKCS_ECDSA_P256_SHA256};
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
 use rustls::server::{ClientHello, ResolvesServerCert, WebPkiClientVerifier};
@@ -118,6 +119,11 @@ fn load([cert, key]: &[(&'static str, PathBuf); 2]) -> Result<(Arc<CertifiedKey>
 pub(crate) fn certified_key(chain_pem: &[u8], key_pem: &[u8]) -> anyhow::Result<CertifiedKey> {
     let chain = CertificateDer::pem_slice_iter(chain_pem).collect::<Result<_, _>>()?;
     Ok(CertifiedKey::from_der(chain, PrivateKeyDer::from_pem_slice(key_pem)?, &millpool_tls::provider())?)
+}
+
+/// A new private key. The curve is named because an ACME account needs P-256, which is not the library's default.
+pub(crate) fn new_key() -> Result<KeyPair, rcgen::Error> {
+    KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)
 }
 
 /// When a certificate becomes valid and when it expires, seconds since the Unix epoch.

@@ -3,6 +3,7 @@
 use super::renewal;
 use crate::config::AcmeSettings;
 use crate::failed::{Failed, unread};
+use crate::tls::new_key;
 use anyhow::{Context as _, anyhow};
 use axum::http::{Request, Response};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
@@ -168,7 +169,7 @@ async fn new_order(
 }
 
 async fn finish(mut order: Order, name: &str) -> anyhow::Result<String> {
-    let (mut params, key) = (CertificateParams::new([name.to_owned()])?, KeyPair::generate()?);
+    let (mut params, key) = (CertificateParams::new([name.to_owned()])?, new_key()?);
     params.distinguished_name = DistinguishedName::new();
     order.finalize_csr(params.serialize_request(&key)?.der()).await?;
     let chain = order.poll_certificate(&POLLING).await?;

@@ -13,6 +13,7 @@ use crate::clock::Clock;
 use crate::config::{Flags, FullConfig, Settings};
 use crate::durable::{sync_name, write_new};
 use crate::setup::DAYS_DEFAULT;
+use crate::tls::new_key;
 use crate::tokens::random_token;
 use anyhow::{Context as _, Result, ensure};
 use host::{Host, METRICS, PEER, PUBLIC, WEB, certificate_name};
@@ -81,7 +82,7 @@ fn init(folder: &Path, mut manifest: Manifest, operator: &str) -> Result<String>
     if let Some(host) = manifest.web_host() {
         manifest.add_names(&[host])?;
     }
-    let (secret, ca_key) = (random_token()?, KeyPair::generate()?);
+    let (secret, ca_key) = (random_token()?, new_key()?);
     let members: Vec<_> = hosts
         .iter()
         .zip(1..)
@@ -100,7 +101,7 @@ fn init(folder: &Path, mut manifest: Manifest, operator: &str) -> Result<String>
         write(new, "ca.pem", authority::root(&manifest.ca_name, &ca_key)?)?;
         write(new, "operator-token", random_token()? + "\n")?;
         if acme::needs_key(&manifest.settings) {
-            write(new, acme::KEY_FILE, KeyPair::generate()?.serialize_pem())?;
+            write(new, acme::KEY_FILE, new_key()?.serialize_pem())?;
         }
         write(new, "cli.toml", cli.to_string())?;
         write(new, MANIFEST, toml::to_string(&manifest)?)?;
@@ -269,7 +270,7 @@ impl Manifest {
             ..extra
         });
         FullConfig::of(settings.clone())?;
-        let key = KeyPair::generate()?;
+        let key = new_key()?;
         create_folder(&node_folder(folder, id), |new| {
             write(
                 new,

@@ -13,7 +13,7 @@ const WINDOW_START: u64 = 1_577_836_800;
 const CERTIFICATE_ID: &str = "AQID.AIdlQyE";
 
 fn issued(days: u8) -> Issued {
-    let key = KeyPair::generate().unwrap();
+    let key = new_key().unwrap();
     let mut params = CertificateParams::new(["pool.test".to_owned()]).unwrap();
     params.not_before = rcgen::date_time_ymd(2030, 1, 1);
     params.not_after = rcgen::date_time_ymd(2030, 1, 1 + days);
@@ -60,7 +60,7 @@ async fn mock(orders: Orders) -> Authority {
 
     millpool_tls::install_provider();
     let client = reqwest::Client::builder().no_proxy().build().unwrap();
-    Authority { directory, account_key: KeyPair::generate().unwrap(), client }
+    Authority { directory, account_key: new_key().unwrap(), client }
 }
 
 #[tokio::test]
