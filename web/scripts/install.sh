@@ -14,8 +14,10 @@ provide_node() {
     PATH="$PWD/.node/node_modules/.bin:$PATH"
     [ -f .node/.complete ] && has_recent_node && return
 
-    # The package's install script downloads the program.
+    # The package's install script downloads the program. npm 12 skips that script unless the manifest allows it.
     rm -rf .node &&
+        mkdir .node &&
+        echo '{ "allowScripts": { "node": true } }' >.node/package.json &&
         npm install --loglevel=error --no-audit --no-fund --ignore-scripts=false --prefix .node node@26 &&
         hash -r &&
         has_recent_node &&
@@ -37,7 +39,12 @@ provide_packages() {
         cp package-lock.json node_modules/.complete
 }
 
-if ! provide_node || ! provide_packages; then
+if ! provide_node; then
+    echo "The web app's build needs Node.js 26, which could not be downloaded. Run this again, or install it from https://nodejs.org" >&2
+    return 1
+fi
+
+if ! provide_packages; then
     echo "The web app's build tools could not be installed. The next run tries again." >&2
     return 1
 fi
