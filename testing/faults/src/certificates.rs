@@ -10,14 +10,14 @@ use std::path::Path;
 /// Makes everything anew in a folder. A node's certificate names its address.
 pub(crate) fn issue(folder: &Path, sites: &[Site; NODES]) -> anyhow::Result<Security> {
     fs::create_dir_all(folder).with_context(|| format!("creating {}", folder.display()))?;
-    let key = KeyPair::generate()?;
+    let key = new_key()?;
     let mut params = CertificateParams::new(Vec::new())?;
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     let ca_pem = params.self_signed(&key)?.pem();
     let authority = Issuer::new(params, key);
     fs::write(folder.join("ca.pem"), &ca_pem)?;
     for (index, site) in sites.iter().enumerate() {
-        let key = KeyPair::generate()?;
+        let key = new_key()?;
         let mut params = CertificateParams::new(vec![site.host.to_string()])?;
         params.extended_key_usages =
             vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
@@ -29,4 +29,9 @@ pub(crate) fn issue(folder: &Path, sites: &[Site; NODES]) -> anyhow::Result<Secu
     let operator_token = format!("{:064x}", rand::random::<u128>());
     fs::write(folder.join("operator.token"), &operator_token)?;
     Ok(Security { folder: folder.to_owned(), ca_pem, operator_token })
+}
+
+/// A key on the curve that `millpool-scheduler init` uses.
+fn new_key() -> Result<KeyPair, rcgen::Error> {
+    KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)
 }
