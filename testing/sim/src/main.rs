@@ -7,7 +7,7 @@
 //! |---|---|
 //! | The command line and exit codes | [`args`], [`exit`] |
 //! | One seed, or a process for each of many | [`single`], [`many`] |
-//! | The simulated hosts | [`world`], [`node`], [`plant`], [`network`], [`link`] |
+//! | The simulated hosts | [`world`], [`node`], [`plant`], [`network`], [`link`], [`frames`] |
 //! | Clients, and the responses that they got | [`buyer`], [`operator`], [`staff`], [`purchaser`], [`own`], [`history`] |
 //! | Injected faults, duplicate messages and bugs | [`storm`], [`echo`], [`bug`] |
 //! | Checks | [`check`], [`prices`], [`quotes`], [`shown`], [`logging`] |
@@ -18,6 +18,7 @@ mod buyer;
 mod check;
 mod echo;
 mod exit;
+mod frames;
 mod history;
 mod link;
 mod logging;

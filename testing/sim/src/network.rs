@@ -2,6 +2,7 @@
 //!
 //! A socket holds back what it receives until its [`link`] would have carried it.
 
+use crate::frames::{Frames, PACKET_BYTES};
 use crate::link;
 use futures::stream::{self, Stream};
 use hyper_util::rt::TokioIo;
@@ -24,13 +25,12 @@ pub const PUBLIC_PORT: u16 = 7400;
 /// Where every coordinator listens for its peers.
 pub const PEER_PORT: u16 = 7401;
 
-const PACKET_BYTES: usize = 1448;
-
 /// One end of a connection.
 pub struct Socket {
     stream: TcpStream,
     /// The link on which it receives.
     ends: link::Ends,
+    frames: Frames,
     under_way: VecDeque<Packet>,
     /// Whether the stream's end or failure is among the packets.
     has_ended: bool,
@@ -47,7 +47,14 @@ impl Socket {
     fn new(stream: TcpStream) -> io::Result<Self> {
         let ends = (stream.peer_addr()?.ip(), stream.local_addr()?.ip());
         let arrival = Box::pin(tokio::time::sleep(Duration::ZERO));
-        Ok(Self { stream, ends, under_way: VecDeque::new(), has_ended: false, arrival })
+        Ok(Self {
+            stream,
+            ends,
+            frames: Frames::default(),
+            under_way: VecDeque::new(),
+            has_ended: false,
+            arrival,
+        })
     }
 
     /// Puts all that the peer has sent on the link.
@@ -60,11 +67,21 @@ impl Socket {
             let bytes = packet.filled();
             self.has_ended = bytes.is_empty();
 
-            let now = turmoil::sim_elapsed().expect("only a host has sockets");
-            let takes = link::carry(self.ends, bytes.len(), now) - now;
-            let content = read.map(|()| Bytes::copy_from_slice(bytes)).map_err(|error| error.kind());
-            self.under_way.push_back(Packet { arrives_at: Instant::now() + takes, content });
+            for piece in self.frames.push(bytes) {
+                self.queue(Ok(piece.bytes), piece.link_bytes);
+            }
+
+            if self.has_ended {
+                let end = read.map(|()| Bytes::new()).map_err(|error| error.kind());
+                self.queue(end, 0);
+            }
         }
+    }
+
+    fn queue(&mut self, content: Result<Bytes, io::ErrorKind>, link_bytes: usize) {
+        let now = turmoil::sim_elapsed().expect("only a host has sockets");
+        let takes = link::carry(self.ends, link_bytes, now) - now;
+        self.under_way.push_back(Packet { arrives_at: Instant::now() + takes, content });
     }
 
     fn poll_packet(&mut self, cx: &mut Context<'_>, buf: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
