@@ -215,22 +215,6 @@ test('a form that release 0.3.0 stored is still sent', async ({ page, start }) =
   ]);
 });
 
-test('before storage format 20, an answer takes minutes and no lead time', async ({ page, start }) => {
-  const cluster = await start({ args: () => ['--format-max', '19'] });
-  const ids = await seedEnquiry(cluster);
-  await cluster
-    .client(PlantProfileService)
-    .putPriceList({ requestId: id(), plantId: 'jialing', priceList: PRICE_LIST });
-
-  await openAs(page, cluster, PLANNER, `/enquiries/${ids[0]}`);
-  await button(region(page, '挡圈'), 'Later').click();
-  await region(page, '轴套').getByLabel('Time per piece').fill('9');
-  await button(page, 'Send 1 of 3 parts').click();
-
-  await expect(region(page, '轴套')).toContainText('Answered');
-  expect((await answersTo(cluster, ids))[0]).toMatchObject({ fenPerPiece: 2066n, leadDays: 0 });
-});
-
 test('a plant declines a whole enquiry, and finds it under Work', async ({ page, start }) => {
   const cluster = await start();
   const ids = await seedEnquiry(cluster);
@@ -240,8 +224,7 @@ test('a plant declines a whole enquiry, and finds it under Work', async ({ page,
   await confirm(page, 'Decline all');
   expect(await answersTo(cluster, ids)).toMatchObject(ids.map(() => ({ stage: EnquiryStage.DECLINED })));
 
-  await page.goto(`${cluster.url}/enquiries`);
-  await expect(page).toHaveURL(/\/work\?stage=enquiries$/);
+  await page.goto(`${cluster.url}/work?stage=enquiries`);
   await expect(page.getByRole('listitem')).toHaveText([/PO-2703轴套 · 销轴 · 挡圈Declined/]);
 
   await openAs(page, cluster, BUYER);

@@ -186,13 +186,13 @@ test('what was typed survives an ended session and a reload', async ({ page }) =
 
 test('OpenID Connect signs a known person in, and renews an ended session in a new tab', async ({ page, context }) => {
   providerEmail = 'stranger@elsewhere.example';
-  await page.goto(`${cluster.url}/orders`);
+  await page.goto(`${cluster.url}/purchases`);
   await page.getByRole('link', { name: 'Continue with Alliance ID' }).click();
   await expect(page.getByText('No account has that login')).toBeVisible();
 
   await context.clearCookies();
   providerEmail = await addBuyer('single');
-  await page.goto(`${cluster.url}/orders`);
+  await page.goto(`${cluster.url}/purchases`);
   await page.getByRole('link', { name: 'Continue with Alliance ID' }).click();
   await expect(heading(page, 'Purchases')).toBeVisible();
 

@@ -130,7 +130,7 @@ test('a buyer reads the evidence and disputes a line', async ({ page }) => {
 });
 
 test('the member answers the dispute from its to-do list', async ({ page }) => {
-  await openAs(page, cluster, MEMBER, '/todo');
+  await openAs(page, cluster, MEMBER, '/work');
   await page.getByRole('link', { name: 'Answer', exact: true }).click();
   await button(page, 'Answer').click();
   await page.getByLabel('Your answer').fill('只调机一次');

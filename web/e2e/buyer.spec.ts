@@ -364,8 +364,7 @@ test('one list has the booked and unbooked parts of an order number, and finance
   const sleeve = await book(cluster, buyer.token, line('轴承套'));
   await cluster.client(BookingService, buyer.token).cancelBooking({ requestId: id(), bookingId: sleeve.id });
 
-  await openAs(page, cluster, buyer.login, '/orders?status=cancelled');
-  await expect(page).toHaveURL(/\/purchases\?status=cancelled$/);
+  await openAs(page, cluster, buyer.login, '/purchases?status=cancelled');
   await expect(page.locator('.order-link')).toHaveText(['轴承套']);
 
   await page.goto(`${cluster.url}/purchases`);

@@ -124,7 +124,7 @@ test('the lines of a spreadsheet order share a delivery and its note', async ({ 
   const rows = ['转接板', '轴承套', '端盖'].map(
     (part) => `PO-2701,${part},20,6061,90x40x20,0.2,+20d,加工中心,2,${contact},送货`,
   );
-  await openAs(page, cluster, BUYER, '/import');
+  await openAs(page, cluster, BUYER, '/purchases/new?view=table');
   await drop(page, csv('订单.csv', header, ...rows));
   await answer(page, '交货方式', /^handover$/i);
   await button(page, 'Confirm and preview').click();

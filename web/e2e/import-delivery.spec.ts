@@ -21,7 +21,7 @@ test('a re-import that adds delivery to two lines shows its minimum once', async
   const cluster = await start({ insecureDev: true });
   await seedMill(cluster, ['mill']);
   await listPrices(cluster);
-  await openAs(page, cluster, BUYER, '/import');
+  await openAs(page, cluster, BUYER, '/purchases/new?view=table');
   await drop(page, orders('自提'));
   await answer(page, '交货方式', /handover/i);
   await button(page, 'Confirm and preview').click();

@@ -23,7 +23,7 @@ test('a table repeats a priced part at its last price, under the table’s numbe
   await bookButton(page).click();
   await expect(orderLinks(page)).toHaveCount(1);
 
-  await visit(page, '/import');
+  await visit(page, '/purchases/new?view=table');
   await drop(page, csv('复购.csv', '订单号,图号,数量,交期', 'PO-2702,压板,22,+30d'));
   await expect(page.getByRole('row', { name: 'PO-2702' })).toContainText('Repeat');
   await expect(page.getByRole('button', { name: 'Quote selected' })).toHaveCount(0);

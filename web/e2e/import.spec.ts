@@ -21,7 +21,7 @@ test.afterAll(() => cluster.stop());
 async function openImport(page: Page, company: string, person = 'buyer') {
   const login = `${person}@${company}.example`;
   await addPerson(cluster, login, Role.BUYER, company, person === 'buyer' ? '渝北机器人' : '');
-  await openAs(page, cluster, login, '/import');
+  await openAs(page, cluster, login, '/purchases/new?view=table');
   const client = cluster.client(BookingService, await tokenOf(cluster, login));
   return async () =>
     (await client.listBookings({ page: { size: 1000 } })).bookings.sort((a, b) =>
@@ -181,7 +181,7 @@ test('a list outlasts its tab, both as a preview and while it is booked', async 
   await Promise.all([tab.waitForResponse(/BookOrderList/), button(tab, 'Book (120)').click()]);
   await tab.close();
 
-  await page.goto(`${cluster.url}/import`);
+  await page.goto(`${cluster.url}/purchases/new?view=table`);
   await page.getByRole('link', { name: '二月订单.csv' }).click();
   await expect(page.getByRole('alert')).toHaveText('Orders booked: 120 of 120');
   await expect(page.getByRole('group', { name: 'On time' })).toContainText('120');

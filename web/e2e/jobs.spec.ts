@@ -73,8 +73,7 @@ test('an ordinary job costs a plant three actions, on a phone', async ({ page })
     if (method && /[\da-f]{32}/.test(request.postData() ?? '')) writes.push(method);
   });
   await page.setViewportSize({ width: 390, height: 800 });
-  await openAs(page, cluster, login, '/todo');
-  await expect(page).toHaveURL(/\/work$/);
+  await openAs(page, cluster, login, '/work');
 
   await button(page, 'Start').click();
   await confirm(page, 'Start now');

@@ -231,7 +231,7 @@ test('a person is invited, disabled, enabled, reset and removed', async ({ page 
     new RegExp(`^${cluster.url}/invitation#[0-9a-f]{64}$`),
   );
   await button(dialog, 'Copy').click();
-  await expect(dialog.getByText('Copied.')).toBeVisible();
+  await expect(button(dialog, 'Copied')).toBeVisible();
   await button(dialog, 'Done').click();
   await manage('Remove');
   await expect(rowOf(page, login)).toHaveCount(0);

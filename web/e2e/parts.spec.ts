@@ -33,7 +33,7 @@ test('a plant states a price, and the buyer books and repeats the part', async (
   await dialog.getByLabel('Delivery address').fill(CONTACT.deliveryAddress);
   await confirm(page, 'Send the enquiry');
 
-  await openAs(page, cluster, planner, '/todo');
+  await openAs(page, cluster, planner, '/work');
   await expect(await todo(page, 'Answer an enquiry')).toContainText(/渝北机器人 · .+ZX-105/);
   await openEnquiry(page);
   await showMore(page);
@@ -56,7 +56,7 @@ test('a plant states a price, and the buyer books and repeats the part', async (
   await expect(page).toHaveURL(/orders\/b000001/);
   for (const text of [price, '¥20.05']) await expect(page.getByRole('main')).toContainText(text);
 
-  await openAs(page, cluster, BUYER, '/parts?q=zx');
+  await openAs(page, cluster, BUYER, '/purchases/new?view=library&q=zx');
   await expect(part).toContainText('Last price ¥20.05 each for 20 pcs');
   await confirm(page, 'Add to the purchase');
   await page.getByLabel('Quantity').fill('24');

@@ -35,8 +35,11 @@ test('a draft gets no work until it is complete', async ({ page, start }) => {
   await expect(book(cluster, buyer, trackedOrder())).rejects.toThrow();
 
   const lines = region(page, 'Incomplete plants');
-  for (const login of [OPERATOR, PLANNER]) {
-    await openAs(page, cluster, login, '/todo');
+  for (const [login, path] of [
+    [OPERATOR, '/todo'],
+    [PLANNER, '/work'],
+  ]) {
+    await openAs(page, cluster, login, path);
     await expect(lines).toContainText(/嘉陵精密Draft.*address, contact, phone\./);
   }
   await button(lines, 'Complete').click();
@@ -57,21 +60,6 @@ test('a plant from the released RPC gets work, with a warning that it has no add
   await expect(await todo(page, 'Send material')).toContainText('No address is given');
   await page.getByRole('link', { name: 'Delivery note' }).first().click();
   await expect(page.getByRole('article')).toContainText('No address is given');
-});
-
-test('the plant form works before format 18', async ({ page, start }) => {
-  const cluster = await start({ args: () => ['--format-max', '17'] });
-  await openAs(page, cluster, await addShop(cluster, 'jialing', '嘉陵精密', 'mill'), '/plants');
-  for (const [opener, name, action] of [
-    ['Edit', '一厂', 'Save'],
-    ['Add a plant', '二厂', 'Create plant'],
-  ]) {
-    await button(page, opener).click();
-    await page.getByLabel('Plant name').fill(name);
-    await fillSite(page);
-    await confirm(page, action);
-    await expect(region(page, name)).toContainText(/井口工业园.*29.6, 106.45/);
-  }
 });
 
 test('prices are typed, questioned, pasted and removed', async ({ page, start }) => {

@@ -149,7 +149,7 @@ test('the order, the purchase and the library all repeat a part at its last pric
   });
 
   await test.step('the library', async () => {
-    await openAs(page, cluster, BUYER, '/parts');
+    await openAs(page, cluster, BUYER, '/purchases/new?view=library');
     await expect(page.getByRole('dialog')).toContainText('Last price ¥49.00 each for 20 pcs · 嘉陵精密');
     await expect(page.getByRole('dialog')).not.toContainText(/\bmin\b/);
     await confirm(page, 'Add to the purchase');

@@ -288,7 +288,7 @@ test('an order shows no company ids while their names are loading', async ({ pag
 test('the twenty-first part is left out by name, and a purchase can be deleted', async ({ page, start }) => {
   const cluster = await start();
   await seedMill(cluster);
-  await openAs(page, cluster, BUYER, '/quote');
+  await openAs(page, cluster, BUYER, '/purchases/new');
   await page
     .getByLabel('Drop drawings')
     .setInputFiles(Array.from({ length: 21 }, (_, index) => file(`件${index + 1}.dwg`, `${index}`)));
@@ -299,20 +299,4 @@ test('the twenty-first part is left out by name, and a purchase can be deleted',
   await button(page, 'Delete').click();
   await confirm(page, 'Delete');
   await expect(page.getByText('No purchases yet')).toBeVisible();
-});
-
-test('a part is booked while an upgrade holds the cluster at a format without purchases', async ({ page, start }) => {
-  const cluster = await start({ args: () => ['--format-max', '18'] });
-  await seedAlliance(cluster);
-  await openAs(page, cluster, BUYER, '/purchases');
-  await expect(page.getByText('No purchases yet')).toBeVisible();
-  await visit(page, '/purchases/new');
-
-  await describePart(page);
-  await expect(page.getByText('Not saved yet')).toBeVisible();
-  await choose(page);
-  await bookButton(page).click();
-  await expect(page.getByText('Your order is booked')).toBeVisible();
-  await page.goBack();
-  await expect(page.getByLabel('Quantity')).toHaveValue('');
 });

@@ -245,7 +245,7 @@ test('the basket of release 0.2.0 opens, and an unreadable one stays until disca
   await seedMill(cluster);
   const released = readFileSync(new URL('../src/basket/fixtures/release-0.2.0.json', import.meta.url), 'utf8');
 
-  await openAs(page, cluster, BUYER, '/basket');
+  await openAs(page, cluster, BUYER, '/purchases/basket');
   await expect(page.getByText('No purchases yet')).toBeVisible();
   await storeBasket(page, released);
   await page.getByRole('link', { name: 'Open them as a purchase' }).click();
@@ -282,9 +282,9 @@ test('a quotation without a purchase is listed, booked, repeated and deleted', a
     .client(QuotationService, await tokenOf(cluster, BUYER))
     .saveQuotation({ requestId: id(), basket });
 
-  await openAs(page, cluster, BUYER, '/quotations');
+  await openAs(page, cluster, BUYER, '/purchases');
   await expect(row(page, quotation!.number)).toContainText('Not booked');
-  await openAs(page, cluster, BUYER, `/quotations/${quotation!.number}?dialog=book`);
+  await openAs(page, cluster, BUYER, `/purchases/${quotation!.number}?dialog=book`);
   await bookButton(page).click();
   await button(page, 'Buy again').click();
   await expect(region(page, '支架').getByRole('article', { name: 'Cheapest' })).toBeVisible();

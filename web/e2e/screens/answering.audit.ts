@@ -24,7 +24,7 @@ test('a plant’s answer', async ({ page, start }) => {
 
   await answerEnquiry(page, { piecePrice: 25 });
   await audit(page, 'answer-sent', 'plant /enquiries/:id', 'Holds until');
-  await visit(page, '/enquiries');
+  await visit(page, '/work?stage=enquiries');
   await audit(page, 'past-enquiries', 'plant /work', 'Answered');
 
   await openAs(page, cluster, 'planner@beibei.example', `/enquiries/${enquiryId}`);

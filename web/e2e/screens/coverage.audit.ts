@@ -6,26 +6,7 @@ import { seriousViolations } from '../support/axe';
 import { expect, test } from '../support/test';
 
 /** Routes that only lead to other routes. */
-const WITHOUT_SCREEN = [
-  'src *',
-  'shell /',
-  'access *',
-  'plant /orders/:id',
-  'plant /todo',
-  'plant /jobs',
-  'plant /enquiries',
-  'buyer /planning',
-  'buyer /orders',
-  'buyer /quote',
-  'buyer /basket',
-  'buyer /parts',
-  'buyer /import',
-  'buyer /quotations',
-  'buyer /quotations/:id',
-  'buyer /enquiries',
-  'buyer /enquiries/:id',
-  'operator /enquiries',
-];
+const WITHOUT_SCREEN = ['src *', 'shell /', 'access *', 'plant /orders/:id', 'buyer /planning', 'buyer /enquiries/:id'];
 
 function sources(folder: string, suffix: string) {
   const root = join(import.meta.dirname, folder);

@@ -115,7 +115,7 @@ test('work, transport and a cancellation', async ({ page, start }) => {
   const transfer = await perform(turner, Action.SEND, { pieces: 20, carrier: '<i>厂车</i>' });
   await visit(page, `/delivery-notes/${bookingId}/${transfer}`);
   await audit(page, 'delivery-note', 'shell /delivery-notes/:booking/:id', '<i>厂车</i>');
-  await visit(page, '/jobs');
+  await visit(page, '/work?stage=all');
   await page.getByRole('searchbox').fill('渝北 传动轴');
   await audit(page, 'job-search', 'plant /work', page.getByRole('listitem').getByText('Finished'));
 

@@ -9,7 +9,7 @@ import { button, nextWeek } from '../support/shop';
 test('an order list’s problems, questions and quotes', async ({ page, start }) => {
   const cluster = await start();
   await seedAlliance(cluster);
-  await openAs(page, cluster, BUYER, '/import');
+  await openAs(page, cluster, BUYER, '/purchases/new?view=table');
   await drop(page, orderSheet('很多'));
   await audit(page, 'import-problems', 'buyer /purchases/:id', row(page, 'row 2 · column B'));
   await drop(page, orderSheet('60'));
@@ -20,7 +20,7 @@ test('an order list’s problems, questions and quotes', async ({ page, start })
   await page.unrouteAll({ behavior: 'wait' });
   await audit(page, 'import-promises', 'buyer /purchases/:id', row(page, 'No member lends'));
 
-  await page.goto(`${cluster.url}/import`);
+  await page.goto(`${cluster.url}/purchases/new?view=table`);
   await drop(
     page,
     csv(
@@ -55,7 +55,7 @@ test('an order list that is imported again', async ({ page, start }) => {
     'FL-10,加工中心,30,4',
     'ZJ-20,加工中心,10,3',
   );
-  await openAs(page, cluster, BUYER, '/import');
+  await openAs(page, cluster, BUYER, '/purchases/new?view=table');
   await drop(
     page,
     orders('SO-1,FL-10,10', 'SO-2,FL-10,20', 'SO-3,ZJ-20,30', 'SO-4,ZJ-20,40'),

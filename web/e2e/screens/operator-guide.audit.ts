@@ -137,7 +137,6 @@ test('the first steps and the month’s end', async ({ page, start }) => {
     await picture('month-end', region(page, 'Who pays whom'), WIDTH.sheet);
   });
 
-  await visit(page, '/help/billing#charges');
+  await visit(page, '/help/how-it-works/money#charges');
   await audit(page, 'help-money', 'src /help/:folder?/:page', title(page, 'Prices and payment'));
-  await expect(page).toHaveURL(/\/help\/how-it-works\/money#charges$/);
 });

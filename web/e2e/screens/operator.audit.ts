@@ -88,8 +88,7 @@ test('people and applications', async ({ page, start }) => {
   await button(page, `Manage ${BUYER}`).click();
   await page.getByRole('menuitem', { name: 'Reset password' }).click();
   await button(dialog, 'Reset password').click();
-  await button(dialog, 'Copy').click();
-  await audit(page, 'invitation-link', 'operator /people', 'Copied.');
+  await audit(page, 'invitation-link', 'operator /people', button(dialog, 'Copy'));
 });
 
 test('companies, tokens and settings', async ({ page, start }) => {

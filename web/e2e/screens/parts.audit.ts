@@ -23,14 +23,14 @@ test('an enquiry', async ({ page, start }) => {
     text: '需要软爪',
   });
 
-  await openAs(page, cluster, BUYER, '/enquiries');
+  await openAs(page, cluster, BUYER, '/purchases');
   await audit(page, 'enquiries', 'buyer /purchases', row(page, 'ZX-105'));
   await row(page, 'ZX-105').locator('.order-link').click();
   await audit(page, 'enquiry', 'buyer /purchases/:id', button(page, 'Choose'));
   await button(page, 'Choose').click();
   await dialog.getByRole('button', { name: 'Book for' }).click();
   await expect(region(page, 'Summary')).toBeVisible();
-  await visit(page, '/parts');
+  await visit(page, '/purchases/new?view=library');
   await audit(page, 'parts', 'buyer /purchases/:id', region(page, 'ZX-105'));
   await button(page, 'Edit').click();
   await dialog.getByLabel('Time per piece').fill('12');

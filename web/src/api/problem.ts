@@ -57,9 +57,14 @@ export function problemOf(thrown: unknown): Problem {
   };
 }
 
-const TRANSIENT = ['OFFLINE', 'NO_LEADER', 'NOT_LEADER', 'OVERLOADED', 'STOPPING', 'OUTCOME_UNKNOWN'];
+const TRANSIENT = ['OFFLINE', 'NO_LEADER', 'NOT_LEADER', 'OVERLOADED', 'STOPPING', 'OUTCOME_UNKNOWN', 'UPGRADING'];
 
 /** Whether the same request may succeed later, and may already have been applied. */
 export function isTransient(problem: Problem): boolean {
   return TRANSIENT.includes(problem.reason);
+}
+
+/** Whether a write got no confirmation, and there is no cause that the user should know. */
+export function isUnconfirmed(problem: Problem): boolean {
+  return isTransient(problem) && problem.reason !== 'UPGRADING';
 }

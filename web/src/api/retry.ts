@@ -10,6 +10,9 @@ export const sessionEnded = new Store(false);
 /** Long enough for an election, and for a proxy to find another node. */
 const PATIENCE_MS = 12_000;
 
+/** Transient reasons that come from a working cluster. */
+const BUSY = ['OVERLOADED', 'UPGRADING'];
+
 export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
@@ -41,7 +44,7 @@ export async function persistently<T>(attempt: (inDoubt: boolean) => Promise<T>,
         since = Date.now();
         continue;
       }
-      connected.set(!isTransient(problem) || problem.reason === 'OVERLOADED');
+      connected.set(!isTransient(problem) || BUSY.includes(problem.reason));
       if (!isTransient(problem) || Date.now() - since > PATIENCE_MS) throw error;
       inDoubt ||= problem.reason === 'OFFLINE' || problem.reason === 'OUTCOME_UNKNOWN';
       await sleep(pause);

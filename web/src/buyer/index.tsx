@@ -1,11 +1,10 @@
 import { AccountBookOutlined, ClockCircleOutlined, ShoppingCartOutlined } from '@ant-design/icons';
 import { lazy, type ReactNode } from 'react';
-import { Route } from 'react-router';
+import { Navigate, Route, useParams } from 'react-router';
 import { useMay } from '../auth/rights';
 import { Duty } from '../gen/millpool/v1/people_pb';
 import { useNavWithTodos } from '../fulfilment/nav';
 import { useBookingWatch } from '../orders/live';
-import { Moved } from '../purchase/Moved';
 import { NEW_PURCHASE } from '../purchase/paths';
 import { useRemoteNav } from '../remote/nav';
 import type { NavItem } from '../shell/area';
@@ -37,6 +36,11 @@ const NAV: NavItem[] = [
   },
 ];
 
+/** Notifications and to-do lists link to the enquiry, which a buyer sees among its purchases. */
+function EnquiryAsPurchase(): ReactNode {
+  return <Navigate to={`/purchases/${encodeURIComponent(useParams().id ?? '')}`} replace />;
+}
+
 export default function Area(): ReactNode {
   const mayPlan = useMay(Duty.PLANNER);
   useBookingWatch('');
@@ -55,15 +59,7 @@ export default function Area(): ReactNode {
         <Route path="/sessions" element={<SessionsPage />} />
         <Route path="/sessions/:id" element={<SessionPage />} />
         <Route path="/planning" element={<OnMemberSide />} />
-        <Route path="/orders" element={<Moved to="/purchases" />} />
-        <Route path="/quote" element={<Moved to={NEW_PURCHASE} />} />
-        <Route path="/parts" element={<Moved to={NEW_PURCHASE} view="library" />} />
-        <Route path="/import" element={<Moved to={NEW_PURCHASE} view="table" />} />
-        <Route path="/basket" element={<Moved to="/purchases/basket" />} />
-        <Route path="/quotations" element={<Moved to="/purchases" />} />
-        <Route path="/quotations/:id" element={<Moved to="/purchases/:id" />} />
-        <Route path="/enquiries" element={<Moved to="/purchases" />} />
-        <Route path="/enquiries/:id" element={<Moved to="/purchases/:id" />} />
+        <Route path="/enquiries/:id" element={<EnquiryAsPurchase />} />
       </AreaRoutes>
     </Frame>
   );

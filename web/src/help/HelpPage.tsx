@@ -9,7 +9,6 @@ import { Frame } from '../shell/Frame';
 import { NotFound } from '../shell/NotFound';
 import { Loading } from '../ui/Loaded';
 import { Article } from './Article';
-import { movedTo } from './moved';
 import { INDEX, loadPage, PAGES } from './pages';
 import { type Reader, topicOf } from './topics';
 import './help.css';
@@ -45,11 +44,8 @@ export default function HelpPage(): ReactNode {
   const t = useT();
   const { folder, page: name = '' } = useParams();
   const page = folder ? `${folder}/${name}` : name;
-  const { hash, search, state } = useLocation();
+  const { state } = useLocation();
   const [origin] = useState<string>(state ?? '/');
-
-  const moved = movedTo(page, hash);
-  if (moved) return <Navigate to={{ pathname: `/help/${moved.page}`, search, hash: moved.hash }} replace />;
 
   const links = (
     <div className="manual-bar no-print">

@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { compile, DOCS } from '../../scripts/manual';
 import { type Content, type Element, findHeading } from './document';
-import { MOVED, movedTo } from './moved';
 import { INDEX, loadPage, PAGES, pictureUrl } from './pages';
 import { TOPICS, topicOf } from './topics';
 
@@ -44,19 +43,6 @@ test('every task exists in both languages', async () => {
   expect(await exists('buyers/guide#gone')).toEqual([false, false]);
   for (const topic of Object.values(TOPICS).flatMap(Object.values))
     expect.soft(await exists(topic), topic).toEqual([true, true]);
-});
-
-test('every moved page exists in each of its languages', async () => {
-  for (const target of MOVED.values()) expect.soft(await exists(target), target).not.toContain(false);
-});
-
-test('a former address keeps its anchor unless the section moved', () => {
-  expect(movedTo('buyer', '')).toEqual({ page: 'buyers/guide', hash: '' });
-  expect(movedTo('buyer', '#pay')).toEqual({ page: 'buyers/guide', hash: '#pay' });
-  expect(movedTo('buyer', '#book-a-part')).toEqual({ page: 'buyers/guide', hash: '#buy-parts' });
-  expect(movedTo('operator', '#upgrade')).toEqual({ page: 'operators/upgrading', hash: '' });
-  expect(movedTo('spreadsheets', encodeURI('#导入指南'))?.page).toBe('plants/own-work-guide');
-  expect(PAGES.filter((page) => movedTo(page, ''))).toEqual([]);
 });
 
 test('a tab or a subpage can have its own task', () => {

@@ -8,7 +8,7 @@ import {
   TeamOutlined,
 } from '@ant-design/icons';
 import { lazy, type ReactNode } from 'react';
-import { Navigate, Route } from 'react-router';
+import { Route } from 'react-router';
 import { session } from '../auth/session';
 import { useNavWithTodos } from '../fulfilment/nav';
 import type { NavItem } from '../shell/area';
@@ -54,7 +54,6 @@ export default function Area(): ReactNode {
         <Route path="/plan" element={<PlanPage />} />
         <Route path="/orders" element={<OrdersPage />} />
         <Route path="/orders/:id" element={<OrderPage />} />
-        <Route path="/enquiries" element={<Navigate to="/todo" replace />} />
         <Route path="/enquiries/:id" element={<EnquiryView />} />
         <Route path="/plants/:plantId" element={<PlantProfilePage />} />
         <Route path="/sessions/:id" element={<SessionPage />} />

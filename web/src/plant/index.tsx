@@ -7,7 +7,7 @@ import {
   ToolOutlined,
 } from '@ant-design/icons';
 import { lazy, type ReactNode } from 'react';
-import { Navigate, Route, useParams, useSearchParams } from 'react-router';
+import { Navigate, Route, useParams } from 'react-router';
 import { Duty } from '../gen/millpool/v1/people_pb';
 import { useTodos } from '../fulfilment/api';
 import { DefaultZone } from '../lib/format';
@@ -58,12 +58,6 @@ function OrderAsJob(): ReactNode {
   return <Navigate to={`/jobs/${encodeURIComponent(useParams().id ?? '')}`} replace />;
 }
 
-/** Bookmarked searches open on the work page. */
-function JobSearch(): ReactNode {
-  const filters = new URLSearchParams({ stage: 'all', ...Object.fromEntries(useSearchParams()[0]) });
-  return <Navigate to={`/work?${filters}`} replace />;
-}
-
 export default function Area(): ReactNode {
   const count = useTodos(1).data?.dueCount;
   const banner = (
@@ -91,9 +85,6 @@ export default function Area(): ReactNode {
             <Route path="/plants/:plantId" element={<PlantProfilePage />} />
             <Route path="/plants/:plantId/prices" element={<PriceListPage />} />
           </Route>
-          <Route path="/todo" element={<Navigate to="/work" replace />} />
-          <Route path="/enquiries" element={<Navigate to="/work?stage=enquiries" replace />} />
-          <Route path="/jobs" element={<JobSearch />} />
           <Route path="/billing" element={<BillingPage />} />
           <Route path="/sessions" element={<SessionsPage />} />
           <Route path="/sessions/:id" element={<SessionPage />} />

@@ -1,7 +1,7 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { Alert, Button, Modal } from 'antd';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
-import { isTransient, type Problem, problemOf } from '../api/problem';
+import { isUnconfirmed, type Problem, problemOf } from '../api/problem';
 import { useWrite } from '../api/useWrite';
 import type { Purchase } from '../gen/millpool/v1/purchase_pb';
 import type { BookQuotationResponse, LineResult, PricedLine, Quotation } from '../gen/millpool/v1/quotation_pb';
@@ -24,7 +24,7 @@ import './quotations.css';
 
 function Failure({ problem }: { problem: Problem }): ReactNode {
   const t = useT();
-  if (!isTransient(problem)) return <ProblemAlert problem={problem} style={{ margin: 0 }} />;
+  if (!isUnconfirmed(problem)) return <ProblemAlert problem={problem} style={{ margin: 0 }} />;
   const title = t(
     'The server has not confirmed it. Try again: it will not be booked twice.',
     '尚未收到服务器确认。请重试，不会重复下单。',

@@ -45,7 +45,7 @@ export function OutcomeDetails({ command: { outcome, takenBack } }: { command: R
       {outcome?.interlocks.map(({ name, holds, seen, typedSeen }, index) => (
         <div key={index}>
           <Pill tone={holds ? 'good' : 'bad'}>{holds ? t('Passed', '满足') : t('Failed', '不满足')}</Pill>{' '}
-          {interlocks[name] ?? name} <span className="muted">{server.text(seen, typedSeen, name)}</span>
+          {interlocks[name] ?? name} <span className="muted">{server.text(seen, typedSeen)}</span>
         </div>
       ))}
       {takenBack && (

@@ -1,6 +1,6 @@
 import { Alert, AutoComplete, Select } from 'antd';
 import { type ReactNode, useState } from 'react';
-import { isTransient } from '../api/problem';
+import { isUnconfirmed } from '../api/problem';
 import { RemoteVerb as Verb, type Session } from '../gen/millpool/v1/remote_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
@@ -14,7 +14,7 @@ import { type Program, programsOf, verbName } from './verbs';
 function LastResult({ result, session }: { result: Result; session: Session }): ReactNode {
   const t = useT();
   const { verb, problem } = result;
-  if (problem?.reason && !isTransient(problem)) return <ProblemAlert problem={problem} style={{ margin: 0 }} />;
+  if (problem?.reason && !isUnconfirmed(problem)) return <ProblemAlert problem={problem} style={{ margin: 0 }} />;
   // The outcome may have arrived since the response.
   const recorded = session.commands.find(({ nonce }) => nonce === result.command?.nonce);
   const command = recorded?.outcome ? recorded : result.command;

@@ -12,11 +12,8 @@ import type { Catalogue } from './translator';
 export interface ServerText {
   /** A refusal or failure as a sentence. With `atField`, it is shown at its field and does not name it again. */
   problem(problem: Problem, options?: { atField?: boolean; zone?: string }): string;
-  /**
-   * Any other field with its `typed_` companion. For what an interlock saw, pass its name: an older agent calls both a door
-   * and a job "open".
-   */
-  text(english: string, typed: TypedMessage | undefined, interlock?: string): string;
+  /** Any other field with its `typed_` companion. Without one, as in texts that early releases stored, it stays as it is. */
+  text(english: string, typed: TypedMessage | undefined): string;
 }
 
 const catalogues = new Store<Partial<Record<Language, Catalogue | 'failed'>>>({});
@@ -62,13 +59,14 @@ export function serverTextFor(t: Translate, defaultZone?: string): ServerText {
       const text = catalogue !== 'failed' && typed && typed.id !== 'verbatim' && catalogue(zone).text(typed, atField);
       return text ? withRemedy(capitalised(text.trim()), problem, t) : fallback(problem, t);
     },
-    text: (english, typed, interlock) => {
+    text: (english, typed) => {
+      const message = messageOf(typed);
+      if (!message || message.id === 'verbatim') return english;
+
       const catalogue = current();
       if (!catalogue) return english && '…';
-      if (catalogue === 'failed') return english;
-      const [translator, message] = [catalogue(defaultZone), messageOf(typed)];
-      const text =
-        message && message.id !== 'verbatim' ? translator.text(message) : translator.untyped(english, interlock);
+
+      const text = catalogue !== 'failed' && catalogue(defaultZone).text(message);
       return text ? capitalised(text) : english;
     },
   };

@@ -3,7 +3,7 @@ import type { Format } from '../../lib/format';
 type Name = 'COUNT' | 'SCALE' | 'STEP' | 'MONEY' | 'BYTES' | 'TIME' | 'CLOCK' | 'DURATION' | 'MILLIS';
 
 /** The catalogue functions that take a number in the API's unit. */
-export type Quantities = Record<Name, (value: number) => string>;
+type Quantities = Record<Name, (value: number) => string>;
 
 export function quantitiesOf(format: Format): Quantities {
   const number = (value: number): string => format.number(value, 4);

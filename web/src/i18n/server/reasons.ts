@@ -111,6 +111,7 @@ export const GENERAL: Record<string, Sentence> = {
   ],
   SIGN_IN_FAILED: ['Sign-in failed. Check your login and password.', '登录失败，请检查账号和密码。'],
   THROTTLED: ['Too many attempts. Try again later.', '尝试次数过多，请稍后再试。'],
+  UPGRADING: ['The servers are being upgraded. Try again in a few minutes.', '服务器正在升级，请几分钟后重试。'],
   STORAGE_UNAVAILABLE: [
     'The drawing store is unavailable. Try again, or contact the operator.',
     '图纸存储暂时不可用，请重试或联系运营方。',

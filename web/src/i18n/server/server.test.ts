@@ -3,7 +3,7 @@ import { fromJson } from '@bufbuild/protobuf';
 import { Code } from '@connectrpc/connect';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { errorOf } from '../../api/http';
-import { problemOf } from '../../api/problem';
+import { isTransient, isUnconfirmed, problemOf } from '../../api/problem';
 import { TypedMessageSchema } from '../../gen/millpool/v1/message_pb';
 import { setClock } from '../../lib/clock';
 import { translators } from '..';
@@ -63,7 +63,7 @@ test('every reason of the API has a sentence', () => {
 test.each(['en', 'zh-CN'])('the catalogue %s gives no advice that needs the command line', (language) => {
   const folder = `${ROOT}/support/locales/${language}`;
   const lines = readdirSync(folder).flatMap((file) => readFileSync(`${folder}/${file}`, 'utf8').split('\n'));
-  const advice = /= .*(--machines-max|--format-max|pause=|'millpool |expected_revision|revoke-start)/;
+  const advice = /= .*(--machines-max|pause=|'millpool |expected_revision|revoke-start)/;
   const isForCli = /^(\w+-)?cli-/;
   expect(lines.filter((line) => advice.test(line) && !isForCli.test(line))).toEqual([]);
 });
@@ -96,7 +96,7 @@ describe('problem', () => {
       problem('WRONG_STATUS', 'session-ended', {
         id: 's000002',
         at: NOW,
-        because: { id: 'verbatim', args: { text: 'closed by Member alder' } },
+        because: { id: 'session-closed', args: { role: 'Member', id: 'alder' } },
       }),
       '会话 s000002 已于 FRI 16:00 结束：由成员企业 alder 结束。',
       'Session s000002 ended on FRI 16:00: closed by member alder.',
@@ -105,6 +105,15 @@ describe('problem', () => {
       refused('accepted-new-id', 'machine.id', 'a"{ $label }'),
       '设备编号“a"{ $label }”已被使用，请更换。',
       'The machine ID “a"{ $label }” is already in use; choose another.',
+    ],
+    [
+      problem('WRONG_STATUS', 'session-ended', {
+        id: 's000002',
+        at: NOW,
+        because: { id: 'verbatim', args: { text: 'the alliance was restored' } },
+      }),
+      '会话 s000002 已于 FRI 16:00 结束：the alliance was restored。',
+      'Session s000002 ended on FRI 16:00: the alliance was restored.',
     ],
     [
       problem('OFFLINE', ''),
@@ -136,6 +145,15 @@ describe('problem', () => {
     expect(plain(en.problem(refusal, { zone: 'UTC' }))).toContain('FRI 08:00');
   });
 
+  test('an upgrade is named as the cause, and the request may be repeated', () => {
+    const refusal = problem('UPGRADING', 'cluster-upgrading');
+
+    expect([isTransient(refusal), isUnconfirmed(refusal)]).toEqual([true, false]);
+    expect(zh.problem(refusal)).toMatch(/升级/);
+    expect(zh.problem(refusal)).not.toContain('English');
+    expect(en.problem(refusal)).toMatch(/upgrad/);
+  });
+
   test('without a reason, the status code decides', () => {
     expect(zh.problem({ code: Code.PermissionDenied })).toBe('您的角色无权执行此操作。');
     expect(zh.problem({ code: Code.Internal, message: 'boom' })).toBe(
@@ -155,47 +173,8 @@ test('a typed text takes lists, numbers and messages, whatever its English says'
   expect(zh.text('new', fromJson(TypedMessageSchema, { id: 'from-a-later-release' }))).toBe('new');
 });
 
-describe('text without an id', () => {
-  test.each([
-    ['the plant blocked this time', '工厂占用了该时段', 'The plant blocked this time'],
-    [
-      'interlock "door" is not satisfied: open',
-      '联锁“防护门”不满足：未关闭',
-      'The interlock “door” is not satisfied: open',
-    ],
-    [
-      "the session was closed; the machine's response: no such job; invalid request (return status 4294967298)",
-      '会话已结束；设备的回应：没有该作业；请求无效（返回状态 4294967298）',
-      "The session was closed; the machine's response: no such job; invalid request (return status 4294967298)",
-    ],
-    [
-      'execution is "WARMUP", which is not mapped to a known value',
-      '信号 execution 的值“WARMUP”没有对应的映射',
-      'Execution is “WARMUP”, which is not mapped to a known value',
-    ],
-  ])('%s', (text, chinese, english) => {
-    expect([zh.text(text), en.text(text)]).toEqual([chinese, english]);
-  });
-
-  test('an interlock’s name decides what it saw', () => {
-    expect([
-      zh.text('open', undefined, 'door'),
-      zh.text('open', undefined, 'job'),
-      zh.text('idle', undefined, 'mode'),
-    ]).toEqual(['未关闭', '等待启动许可', '空闲']);
-  });
-
-  test.each([
-    '',
-    '刀具崩刃',
-    'tool broke. operation 0 stopped',
-    'spindle: fault',
-    'at most two',
-    'constructor',
-    '. '.repeat(100),
-  ])('what a user typed stays as it is: %#', (typed) =>
-    expect([zh.text(typed), en.text(typed)]).toEqual([typed, typed]),
-  );
+test.each(['', '刀具崩刃', 'the plant blocked this time'])('a text without an id stays as it is: %#', (text) => {
+  expect([zh.text(text), en.text(text)]).toEqual([text, text]);
 });
 
 test('before the catalogue has loaded, the server’s words are not shown', async () => {
@@ -204,7 +183,7 @@ test('before the catalogue has loaded, the server’s words are not shown', asyn
   const server = fresh.serverTextFor(translators.zh);
   const refusal = problem('SIGN_IN_FAILED', 'token-session-ended');
   expect(server.problem(refusal)).toBe('登录失败，请检查账号和密码。');
-  expect(server.text('default setup time: 0')).toBe('…');
+  expect(server.text('2027', fromJson(TypedMessageSchema, { id: 'unit-digits' }))).toBe('…');
   await fresh.loadCatalogue('zh');
   expect(server.problem(refusal)).toBe('登录已失效，请重新登录。');
 });

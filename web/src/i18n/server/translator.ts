@@ -4,8 +4,7 @@ import { FluentBundle, type FluentFunction, FluentNumber, FluentResource, type F
 import type { Argument, Message } from '../../api/message';
 import { formatFor } from '../../lib/format';
 import type { Translate } from '..';
-import { legacyText } from './legacy';
-import { type Quantities, quantitiesOf } from './quantities';
+import { quantitiesOf } from './quantities';
 
 const VALUE_LENGTH_MAX = 40;
 
@@ -14,15 +13,9 @@ function words(text: string): string[] {
 }
 
 export class Translator {
-  readonly quantities: Quantities;
   private readonly bundle: FluentBundle;
 
-  constructor(
-    readonly t: Translate,
-    resource: FluentResource,
-    zone: string | undefined,
-  ) {
-    this.quantities = quantitiesOf(formatFor(t, zone));
+  constructor(t: Translate, resource: FluentResource, zone: string | undefined) {
     const lookup =
       (find: (first: string, last: string) => string | undefined): FluentFunction =>
       (values) => {
@@ -34,7 +27,7 @@ export class Translator {
       FIELD: lookup((path) => this.fieldLabel(path)),
       UNIT: lookup((path, value) => this.inUnit(path, value)),
     };
-    for (const [name, show] of Object.entries(this.quantities)) {
+    for (const [name, show] of Object.entries(quantitiesOf(formatFor(t, zone)))) {
       functions[name] = ([value], { by }) => {
         const text = `${value?.valueOf()}`;
         return text && Number.isFinite(Number(text)) ? show(Number(text) / Number(by?.valueOf() ?? 1)) : text;
@@ -46,8 +39,7 @@ export class Translator {
 
   /** Undefined if the id is unknown or an argument is missing. With `atField`, a refused field is not named. */
   text({ id, args = {} }: Message, atField = false): string | undefined {
-    // An old sentence may be nested in a new message.
-    if (id === 'verbatim' && typeof args.text === 'string') return this.untyped(args.text) ?? args.text;
+    if (id === 'verbatim' && typeof args.text === 'string') return args.text;
     const pattern = this.bundle.getMessage(id)?.value;
     if (pattern == null) return undefined;
     const variables: Record<string, FluentVariable> = {};
@@ -61,11 +53,7 @@ export class Translator {
     return errors.length === 0 ? text : undefined;
   }
 
-  untyped(english: string, interlock?: string): string | undefined {
-    return legacyText(english, this, interlock);
-  }
-
-  term(table: string, key: string): string | undefined {
+  private term(table: string, key: string): string | undefined {
     return this.text({ id: `term-${table}-${words(key).join('-')}` });
   }
 

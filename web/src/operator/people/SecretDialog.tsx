@@ -1,6 +1,5 @@
-import { CopyOutlined } from '@ant-design/icons';
-import { Alert, Button, Form, Input, type InputRef, Modal, Space } from 'antd';
-import { type ReactNode, useId, useRef, useState } from 'react';
+import { Alert, Button, Form, Input, Modal, Typography } from 'antd';
+import { type ReactNode, useId } from 'react';
 import { useT } from '../../i18n';
 
 interface Props {
@@ -18,19 +17,7 @@ interface Props {
 
 /** Shows a link or a token, which the server reveals only once. */
 export function SecretDialog({ title, label, secret, advice, remedy, onClose, children }: Props): ReactNode {
-  const [t, id, input] = [useT(), useId(), useRef<InputRef>(null)];
-  const [isCopied, setCopied] = useState<boolean>();
-  async function copy(): Promise<void> {
-    input.current?.select();
-    try {
-      await navigator.clipboard.writeText(secret);
-      setCopied(true);
-    } catch {
-      // A page on plain HTTP has no clipboard API.
-      setCopied(document.execCommand('copy'));
-    }
-  }
-  const outcome = isCopied ? t('Copied.', '已复制。') : t('Press Ctrl+C to copy it.', '请按 Ctrl+C 复制。');
+  const [t, id] = [useT(), useId()];
   const done = (
     <Button type="primary" onClick={onClose}>
       {t('Done', '完成')}
@@ -41,13 +28,14 @@ export function SecretDialog({ title, label, secret, advice, remedy, onClose, ch
       {secret ? (
         <Form layout="vertical">
           <p>{advice}</p>
-          <Form.Item label={label} htmlFor={id} extra={<span role="status">{isCopied !== undefined && outcome}</span>}>
-            <Space.Compact block>
-              <Input id={id} ref={input} readOnly value={secret} onFocus={(event) => event.target.select()} />
-              <Button icon={<CopyOutlined aria-hidden />} onClick={() => void copy()}>
-                {t('Copy', '复制')}
-              </Button>
-            </Space.Compact>
+          <Form.Item label={label} htmlFor={id}>
+            <Input
+              id={id}
+              readOnly
+              value={secret}
+              suffix={<Typography.Text copyable={{ text: secret }} />}
+              onFocus={(event) => event.target.select()}
+            />
           </Form.Item>
           {children}
         </Form>

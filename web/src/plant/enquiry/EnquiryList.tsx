@@ -8,7 +8,7 @@ import { joined } from '../../lib/text';
 import { Loaded } from '../../ui/Loaded';
 import { usePlant } from '../plants/chosen';
 import { useEnquiries } from './api';
-import { groupIdOf, type Part, partsOf } from './parts';
+import { type Part, partsOf } from './parts';
 import { Status } from './Status';
 
 function isMatch({ name, order, questions }: Part, search: string): boolean {
@@ -37,7 +37,7 @@ export function EnquiryList({ search }: { search: string }): ReactNode {
   const t = useT();
   const plantId = usePlant().id;
   const query = useEnquiries();
-  const found = groupedBy(query.data ?? [], groupIdOf)
+  const found = groupedBy(query.data ?? [], ({ groupId }) => groupId)
     .map((records) => partsOf(records, plantId))
     .filter((parts) => parts.some((part) => isMatch(part, search)));
 

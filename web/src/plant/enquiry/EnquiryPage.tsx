@@ -13,7 +13,7 @@ import { usePlant } from '../plants/chosen';
 import { usePriceList } from '../prices/api';
 import { AnswerSheet } from './AnswerSheet';
 import { useGroup } from './api';
-import { groupIdOf, isDue, type Part, partsOf } from './parts';
+import { isDue, type Part, partsOf } from './parts';
 import '../../fulfilment/fulfilment.css';
 import '../../ui/sheet.css';
 import './enquiry.css';
@@ -86,7 +86,7 @@ export default function EnquiryPage(): ReactNode {
     <Page title={t(`Enquiry ${name}`, `询价单 ${name}`)} hint={parts.length > 0 && <Hint parts={parts} />}>
       <Loaded query={query}>
         {([newest]) =>
-          newest && <Answers parts={parts} plantId={plantId} storageKey={`answer.${plantId}.${groupIdOf(newest)}`} />
+          newest && <Answers parts={parts} plantId={plantId} storageKey={`answer.${plantId}.${newest.groupId}`} />
         }
       </Loaded>
     </Page>

@@ -19,16 +19,7 @@ import { hasBlank, type Part, suggestionOf } from './parts';
 import { QuantityFields } from './QuantityFields';
 import { type Context, lacks, listedRate } from './read';
 import { StepList, stepName } from './StepList';
-import {
-  type AnswerStep,
-  type AnswerWork,
-  begins,
-  buysMaterial,
-  hasTimes,
-  isTimed,
-  operationsOf,
-  pricedSteps,
-} from './steps';
+import { type AnswerStep, type AnswerWork, begins, buysMaterial, hasTimes, operationsOf, pricedSteps } from './steps';
 import { SupplyField } from './SupplyField';
 import type { PricedPart } from './usePriced';
 
@@ -229,7 +220,6 @@ function DraftNote({ part, form }: PricedPart): ReactNode {
 }
 
 export function PartFields(props: Props): ReactNode {
-  const t = useT();
   const server = useServerText();
   const { priced, context, classIds, isChecked, onChange } = props;
   const { part, form, faults, quantities } = priced;
@@ -244,12 +234,6 @@ export function PartFields(props: Props): ReactNode {
   const fault = problem && field && server.problem(problem, { atField: true });
   const isStepFault = field && field.endsWith('.className');
   if (fault && !isStepFault) errors[field] = fault;
-
-  // Before storage format 20, the server previews no price without minutes.
-  const untimed = form.draft.steps.findIndex((step) => step.kind === 'machine' && !step.isOpen && !isTimed(step));
-  const needsMinutes = problem?.field === 'fen_per_piece' && problem.value === '0' && untimed >= 0;
-  if (needsMinutes)
-    errors[`steps.${untimed}.runMin`] = t('Needed until the alliance is upgraded', '联盟升级完成前须填写');
 
   function change(changes: Partial<AnswerWork>): void {
     // The mass of the old blank says nothing about a new one.
@@ -285,7 +269,7 @@ export function PartFields(props: Props): ReactNode {
         />
       ))}
       <RareFields {...props} />
-      {!field && !needsMinutes && <ProblemAlert problem={problem} onRetry={() => void failed?.refetch()} />}
+      {!field && <ProblemAlert problem={problem} onRetry={() => void failed?.refetch()} />}
     </DraftContext>
   );
 }

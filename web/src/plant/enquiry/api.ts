@@ -1,7 +1,6 @@
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { clientOf, listAll } from '../../api/client';
 import { type Enquiry, EnquiryService } from '../../gen/millpool/v1/parts_pb';
-import { groupIdOf } from './parts';
 
 const POLL_MS = 10_000;
 
@@ -16,10 +15,7 @@ function listEnquiries(groupId = ''): Promise<Enquiry[]> {
 
 async function getGroup(enquiryId: string): Promise<Enquiry[]> {
   const { enquiry } = await enquiryService.getEnquiry({ enquiryId });
-  const groupId = groupIdOf(enquiry!);
-
-  // During an upgrade, an older node ignores the filter.
-  return (await listEnquiries(groupId)).filter((listed) => groupIdOf(listed) === groupId);
+  return listEnquiries(enquiry!.groupId);
 }
 
 /** The company's records, newest first. */

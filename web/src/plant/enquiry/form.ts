@@ -64,7 +64,7 @@ function rateText(rate: SupplyRate | undefined, amount: 'fenPerPiece' | 'minimum
 }
 
 export function initialForm(part: Part): PartForm {
-  // A node of the previous release sends no draft.
+  // Only a plant that may still answer gets a draft.
   const { route, waitBeforeS, outsideStepBefore } = answerOf(part)?.order ?? part.order;
   const answer =
     suggestionOf(part)?.answer ?? create(AnswerEnquiryRequestSchema, { route, waitBeforeS, outsideStepBefore });

@@ -21,10 +21,6 @@ export interface Part {
   questions: Question[];
 }
 
-export function groupIdOf({ groupId, id }: Enquiry): string {
-  return groupId || id;
-}
-
 /** A client of the API may use one line for different parts, which must not share an answer. */
 function lineOf({ enquiry: { id, order } }: Question): string {
   return order?.details?.line ? `${order.details.line} ${order.details.part}` : id;

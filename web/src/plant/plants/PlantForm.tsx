@@ -9,6 +9,7 @@ import { type Company, ReviewRule, SiteSchema } from '../../gen/millpool/v1/comp
 import { useT } from '../../i18n';
 import { load, save } from '../../lib/storage';
 import { MONEY } from '../../lib/units';
+import { profileService } from '../../profile/api';
 import { lackText } from '../../profile/IncompletePlants';
 import { Loaded } from '../../ui/Loaded';
 import { NameField, required, rule } from '../common/fields';
@@ -16,7 +17,6 @@ import { useValues, WriteForm } from '../common/WriteForm';
 import { choosePlant, DEFAULT_ZONE } from './chosen';
 import { useIncomplete } from './incomplete';
 import { ReviewFields } from './ReviewFields';
-import { savePlant } from './save';
 
 interface Values extends AddressValues, Record<'name' | 'timeZone' | 'gridRegion', string> {
   review: ReviewRule;
@@ -120,11 +120,11 @@ function LoadedForm({ plant: before, company, onClose }: Props & { company: Comp
     };
     const reviewAboveFen = BigInt(MONEY.read(values.reviewAbove ?? '0'));
     const site = create(SiteSchema, { ...addressOf(values), review: values.review, reviewAboveFen });
-    const id = await savePlant({ requestId, plant, site, before, company });
+    const saved = await profileService.savePlant({ requestId, plant, site, expectedRevision: plant.revision });
     if (before) return;
 
     save('sessionStorage', storageKey, undefined);
-    choosePlant(id);
+    choosePlant(saved.plant!.id);
   }
 
   function remember(): void {

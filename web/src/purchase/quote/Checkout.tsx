@@ -2,7 +2,7 @@ import { Alert, Button, Modal, Select, Space } from 'antd';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { Link, useNavigate } from 'react-router';
 import { useCatalogue } from '../../api/catalogue';
-import { isTransient, type Problem, problemOf } from '../../api/problem';
+import { isUnconfirmed, type Problem } from '../../api/problem';
 import { useWrite } from '../../api/useWrite';
 import type { BookResponse, Option, Order } from '../../gen/millpool/v1/booking_pb';
 import { useT } from '../../i18n';
@@ -15,8 +15,7 @@ import { Terms } from '../../orders/Terms';
 import { ProblemAlert } from '../../ui/ProblemAlert';
 import { useContactForm } from '../contact';
 import { useEditor } from '../context';
-import { readRow } from '../model/reading';
-import { type Row, withDraft } from '../model/row';
+import type { Row } from '../model/row';
 import { book, type Choice } from './book';
 import { objectiveOf } from './objectives';
 import { OptionCard } from './OptionCard';
@@ -48,7 +47,7 @@ function Failure({ problem }: { problem: Problem }): ReactNode {
     );
     return <Alert type="warning" showIcon title={title} />;
   }
-  if (!isTransient(problem)) return <ProblemAlert problem={problem} style={{ margin: 0 }} />;
+  if (!isUnconfirmed(problem)) return <ProblemAlert problem={problem} style={{ margin: 0 }} />;
   const title = t(
     'The server has not confirmed it. Try again: it will not be booked twice.',
     '尚未收到服务器确认。请重试，不会重复下单。',
@@ -97,24 +96,13 @@ export default function Checkout({ row, isOnly, order, chosen, quote, onClose }:
     editor.change({ number: form.number });
     editor.changeDraft(row.key, form.contact);
 
-    try {
-      await editor.flush();
-      return editor.storedRow(row)!.order!;
-    } catch (error) {
-      if (editor.get().purchase || isTransient(problemOf(error))) throw error;
-
-      // A cluster that is held at an older storage format keeps no purchases, but it still books.
-      return { ...readRow(withDraft(row, form.contact), editor.alliance, t).asTyped, reference: form.number };
-    }
+    await editor.flush();
+    return editor.storedRow(row)!.order!;
   }
 
   async function send(wish: Wish, requestId: string): Promise<BookResponse> {
     const response = await book(row.key, { order: await savedOrder(), option, ...wish }, requestId);
     await form.keep();
-    if (!editor.get().purchase) {
-      if (isOnly) editor.discard();
-      else editor.remove(row);
-    }
     return response;
   }
 
