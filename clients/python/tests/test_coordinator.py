@@ -85,11 +85,18 @@ class Coordinator(unittest.TestCase):
         ca = self.trial.folder / "saved.pem"
         settings = self.trial.settings(str(token_file), 0) | {"MILLPOOL_CA": str(ca)}
 
-        for encoding in ("utf-8-sig", "utf-16"):
-            token_file.write_text(f"{self.token}\n", encoding, newline="\r\n")
-            ca.write_text(self.trial.ca.read_text(), encoding, newline="\r\n")
-            with mock.patch.dict(os.environ, settings, clear=True), Client.from_env() as client:
-                self.assertEqual(client.who_am_i(v1.WhoAmIRequest()).id, "bolt")
+        token_file.write_text(f"{self.token}\n", "utf-8-sig", newline="\r\n")
+        ca.write_text(self.trial.ca.read_text(), "utf-8-sig", newline="\r\n")
+
+        with mock.patch.dict(os.environ, settings, clear=True), Client.from_env() as client:
+            self.assertEqual(client.who_am_i(v1.WhoAmIRequest()).id, "bolt")
+
+    def test_a_file_that_is_not_utf8_is_refused(self):
+        token_file = self.trial.folder / "utf-16.token"
+        token_file.write_text(self.token, "utf-16")
+
+        with mock.patch.dict(os.environ, self.trial.settings(str(token_file), 0), clear=True):
+            self.assertRaisesRegex(ValueError, "utf-16.token' is not UTF-8 text", Client.from_env)
 
     def test_the_readmes_example(self):
         booking = self.buyer.book(v1.BookRequest(order=order("PO-1002"))).booking

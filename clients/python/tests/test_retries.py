@@ -1,6 +1,7 @@
 """Failover and retries, against mock nodes that follow a script."""
 
 import itertools
+import socket
 import tempfile
 import threading
 import unittest
@@ -133,6 +134,17 @@ class Retries(unittest.TestCase):
             self.client([Status(StatusCode.RESOURCE_EXHAUSTED, "TOO_MANY_HOLDS")], [BOOKED]).book(v1.BookRequest())
         with self.assertRaises(OutcomeUnknown):
             self.client([CUT], [REVOKED]).book(v1.BookRequest())
+
+    def test_a_node_that_is_down_does_not_hide_an_upgrade(self):
+        node = Node([[Status(StatusCode.UNAVAILABLE, "UPGRADING")]], [])
+        self.addCleanup(node.server.stop, None)
+        closed = self.enterContext(socket.socket())
+        closed.bind(("127.0.0.1", 0))
+        client = self.enterContext(Client([node.endpoint, f"127.0.0.1:{closed.getsockname()[1]}"], "token"))
+
+        # The second pause exceeds the time for retries, so the last attempt is on the closed port.
+        with mock.patch("millpool._transport.backoff_s", side_effect=[0, 60]):
+            self.assertRaisesRegex(Unavailable, "UPGRADING: scripted", client.book, v1.BookRequest())
 
     def test_a_call_that_runs_out_of_time_names_attempt_s(self) -> None:
         client = self.client([SILENCE], attempt_s=0.2, retry_s=0)

@@ -1,6 +1,5 @@
 """Failover and retries, by the conventions in common.proto."""
 
-import codecs
 import copy
 import logging
 import os
@@ -145,6 +144,7 @@ class Transport:
     ) -> Result:
         deadline = time.monotonic() + self._retry_s
         failures = 0
+        cause: Failure | None = None
         while True:
             node = self._preferred
             headers = (*self._headers, ("millpool-in-doubt", "1")) if in_doubt else self._headers
@@ -163,10 +163,14 @@ class Transport:
             failures += 1
             self._fail_over(node, failure.message)
 
+            # A node that is down must not hide what the others have said.
+            if cause is None or not failure.is_unconnected:
+                cause = failure
+
             pause_s = (failure.retry_after_s or 0) + backoff_s(failures)
             is_unsafe = in_doubt and effect == Effect.NOT_REPEATABLE
             if is_unsafe or self._is_closed or time.monotonic() + pause_s > deadline:
-                raise (OutcomeUnknown if in_doubt else Unavailable)(failure, request_id)
+                raise (OutcomeUnknown if in_doubt else Unavailable)(cause, request_id)
             time.sleep(pause_s)
 
     def _channel(self, node: int) -> grpc.Channel:
@@ -188,7 +192,8 @@ def backoff_s(failures: int) -> float:
 
 
 def read_text(path: str | os.PathLike[str]) -> str:
-    """Also reads files that Notepad or PowerShell have saved."""
-    content = Path(path).read_bytes()
-    is_utf16 = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    return content.decode("utf-16" if is_utf16 else "utf-8-sig", errors="replace")
+    """Reads UTF-8, with or without the byte order mark that Notepad adds."""
+    try:
+        return Path(path).read_text(encoding="utf-8-sig")
+    except UnicodeDecodeError as error:
+        raise ValueError(f"'{path}' is not UTF-8 text; save it with the encoding UTF-8") from error
