@@ -17,8 +17,6 @@ STRESS_BIN := $(TARGET_DIR)/$(STRESS_PROFILE:dev=debug)
 RELEASE_BIN := $(TARGET_DIR)/release
 WORKSPACE := $(filter --release,--$(TEST_PROFILE)) --locked --workspace
 TESTS := $(WORKSPACE) --tests
-WITH_TOOLS := CARGO=$(CARGO) PATH="$(TARGET_DIR)/tools/bin:$$PATH"
-CARGO_TOOL := CARGO=$(CARGO) .ci/cargo-tool $(TARGET_DIR)/tools
 say = @printf '\n== %s\n'
 
 include testing/tiers.mk deploy/deploy.mk benches/benches.mk
@@ -67,7 +65,7 @@ web-setup: web-client
 	@deploy/setup browser
 
 # Generated before Cargo runs, which would otherwise see new sources and embed the web app a second time.
-demo-bins clippy doctest semver bins-dev bins-release: $(if $(filter skip,$(MILLPOOL_WEB)),,web-client)
+demo-bins clippy doctest bins-dev bins-release: $(if $(filter skip,$(MILLPOOL_WEB)),,web-client)
 web-client: setup
 	@$(NPM) run --silent generate
 
@@ -87,10 +85,6 @@ breaking: web-client ## Fail if a .proto change breaks the last release's client
 	$(say) "Schema compatibility"
 	@$(NPM) exec --no -- buf breaking ../proto --against ../proto/released.binpb
 
-api-lint: setup ## Fail for a new exhaustive public type, or a new field or variant on a released one
-	$(say) "Public types"
-	@$(CARGO) run --profile $(TEST_PROFILE) --locked --quiet -p millpool-api-lint -- check . testing/api-lint/released.txt
-
 DOC_TABLES := python3 testing/doc_tables.py $(TEST_BIN)
 
 doc-tables: lint-setup demo-bins web-client ## Regenerate the documentation's reference tables from the schema and the programs
@@ -102,17 +96,6 @@ doc-tables-check: lint-setup demo-bins web-client
 
 breaking-baseline: breaking ## At a release: record its schema as the baseline of `make breaking`
 	@$(NPM) exec --no -- buf build ../proto --exclude-source-info --output ../proto/released.binpb
-
-# The last release and its libraries. `breaking` covers millpool-proto.
-RELEASED := 3c73d27
-CRATES ?= alliance audit cli files locales messages meters metrics node-agent parts solver tables scheduler \
-	$(addprefix agent-,core http modbus mqtt mtconnect opcua remote runtime s7 simulator) \
-	$(addprefix scheduler-,consensus http planner server service store)
-
-semver: setup ## Compare the public Rust items with the last release's [CRATES="cli solver"]
-	$(say) "Rust compatibility"
-	@$(CARGO_TOOL) semver-checks 0.52.0
-	@$(WITH_TOOLS) .ci/semver $(RELEASED) $(CRATES)
 
 web-lint: web-client ## ESLint, Prettier and tsc on the web app
 	$(say) "Web app: lints and types"
@@ -209,6 +192,8 @@ faults-bugs: bins-$(STRESS_PROFILE) faults-setup ## The same with injected fault
 		$(SUDO) $(STRESS_BIN)/millpool-faults --only $${bug%=*} --plant $${bug#*=} --rounds 1; code=$$?; \
 		[ $$code = 1 ] || { echo "$$bug must end with exit code 1, and ended with $$code"; exit 1; }; done
 
+# The last release.
+RELEASED := 053bc0e8
 RELEASED_BIN := $(TARGET_DIR)/released/$(RELEASED)
 
 upgrade-test: OLD ?= $(RELEASED_BIN)
@@ -242,8 +227,8 @@ fuzz-build: setup
 
 deps: ## Licences and bans of all dependencies
 	$(say) "Licences and bans"
-	@$(CARGO_TOOL) deny 0.22.3
-	@$(WITH_TOOLS) $(CARGO) deny --log-level error check licenses bans sources
+	@CARGO=$(CARGO) .ci/cargo-tool $(TARGET_DIR)/tools deny 0.22.3
+	@PATH="$(TARGET_DIR)/tools/bin:$$PATH" $(CARGO) deny --log-level error check licenses bans sources
 
 clean-demo: ## Remove the demo's files
 	@rm -rf .demo

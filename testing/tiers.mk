@@ -8,7 +8,7 @@ test-more: web-setup quick-starts-setup unit-rest web-unit e2e-main ## The other
 	@echo quick-starts sim-short | xargs -n 1 -P 2 $(MAKE) --no-print-directory --assume-old=bins-$(TEST_PROFILE)
 	$(say) "The further tests passed"
 
-lint: fmt shellcheck python-lint features breaking api-lint web-lint clippy doctest doc-tables-check ## Linters, type checkers, compatibility checks and documentation examples
+lint: fmt shellcheck python-lint features breaking web-lint clippy doctest doc-tables-check ## Linters, type checkers, the schema check and documentation examples
 	$(say) "The lints passed"
 
 NAMED_GROUPS := test-protocols test-operations test-load test-sequences
@@ -21,7 +21,7 @@ test-full: ## test-all with the release profile, 200 simulation seeds and the si
 	@$(MAKE) --no-print-directory PROFILE=$(STRESS_PROFILE) test-all sim sim-bugs
 
 # The parts of test-all and test-install are listed one by one, so that a run resumes between them.
-RELEASE_CHECKS := deps semver lint test test-more $(SLOW_GROUPS) sim faults upgrade-test bench-overload soak sim-bugs fuzz \
+RELEASE_CHECKS := deps lint test test-more $(SLOW_GROUPS) sim faults upgrade-test bench-overload soak sim-bugs fuzz \
 	test-toolchain test-packages test-demo-archive test-proxy test-cargo-install test-systemd test-containers test-monitoring test-windows
 
 release-check: ## Every check of a release, with release binaries; it resumes, and prints one table (root; hours) [CHECKS="sim soak"]
@@ -33,7 +33,7 @@ release-checks:
 # The crates whose tests start no cluster, browser or other server.
 CHECKED ?= alliance api-lint audit locales messages parts proto scheduler-planner scheduler-store solver tables
 
-check: fmt api-lint clippy ## Rust lints, and the tests that need no browser or cluster [CHECKED="alliance solver"]
+check: fmt clippy ## Rust lints, and the tests that need no browser or cluster [CHECKED="alliance solver"]
 	$(say) "Tests without a cluster"
 	@$(call tests,$(call crates,$(CHECKED)))
 

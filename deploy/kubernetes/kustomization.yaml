@@ -4,7 +4,7 @@ kind: Kustomization
 namespace: millpool
 resources: [millpool.yaml]
 images:
-  - { name: millpool, newName: registry.example.org/millpool, newTag: 0.4.0 }
+  - { name: millpool, newName: registry.example.org/millpool, newTag: 0.5.0 }
 secretGenerator:
   - name: millpool
     # With a fixed name, renewed certificates reach the pods without a restart.

@@ -1,6 +1,8 @@
 //! The invariants of ARCHITECTURE.md that a machine can check.
 
 use crate::repository::{read, rust_files, workspace};
+use crate::tokens::{is, outside_tests};
+use proc_macro2::{TokenStream, TokenTree};
 use std::collections::BTreeSet;
 
 /// Lines of code (not comments) in `folder` that contain `word`, outside the folders in `but`.
@@ -56,13 +58,82 @@ fn one_vocabulary_each() {
     assert_eq!(lines_with("scheduler", "millpool_solver::", &["/planner/"]), none);
 }
 
+/// The folders with Rust code that ships or measures. `testing` has only test code.
+const SOURCES: [&str; 10] = [
+    "alliance",
+    "benches",
+    "cli",
+    "deploy",
+    "node-agent",
+    "proto",
+    "scheduler",
+    "solver",
+    "support",
+    "web/embed",
+];
+
+/// Whether the code names a feature or a numbered format, outside its unit tests.
+fn has_format_gate(code: TokenStream) -> bool {
+    let tokens = outside_tests(code);
+    let is_gate = |path: &[TokenTree; 4]| {
+        let [kind, first, second, name] = path;
+        let is_version =
+            name.to_string().strip_prefix('V').is_some_and(|number| number.parse::<u32>().is_ok());
+        is(first, ":") && is(second, ":") && (is(kind, "Feature") || is(kind, "Format") && is_version)
+    };
+
+    tokens.array_windows().any(is_gate)
+        || tokens
+            .iter()
+            .any(|token| matches!(token, TokenTree::Group(group) if has_format_gate(group.stream())))
+}
+
+/// The files in `folder` that have a format gate, apart from files of tests.
+fn files_with_format_gates(folder: &str) -> Vec<String> {
+    let names = rust_files(&workspace().join(folder)).into_iter().filter_map(|file| {
+        let name = file.strip_prefix(workspace()).unwrap().display().to_string();
+        let is_test = name.contains("/tests/") || name.ends_with("tests.rs");
+        (!is_test && has_format_gate(read(&file).parse().unwrap())).then_some(name)
+    });
+    names.collect()
+}
+
+#[test]
+fn only_the_state_machine_and_the_store_know_old_formats() {
+    let (inside, outside): (Vec<_>, Vec<_>) = SOURCES
+        .into_iter()
+        .flat_map(files_with_format_gates)
+        .partition(|name| name.starts_with("alliance/") || name.starts_with("scheduler/store/"));
+
+    assert!(!inside.is_empty());
+    assert_eq!(outside, [""; 0], "a node raises the format before it answers, so these need no gate");
+}
+
+#[test]
+fn a_format_gate_is_found() {
+    for (code, expected) in [
+        ("fn f() { if state.has(Feature::Holidays) {} }", true),
+        ("use alliance::Feature::*;", true),
+        ("fn f() { ensure!(format >= alliance::Format::V20) }", true),
+        ("fn f() { g(Format::NEWEST, Format::Vcard, \"Feature::Holidays\") }", false),
+        ("#[cfg(test)] mod tests { const OLD: Format = Format::V14; }", false),
+    ] {
+        assert_eq!(has_format_gate(code.parse().unwrap()), expected, "{code}");
+    }
+}
+
+#[test]
+fn no_item_is_hidden() {
+    for folder in SOURCES.into_iter().chain(["testing"]) {
+        let hidden = lines_with(folder, "doc(hidden)", &[]);
+        assert_eq!(hidden, [""; 0], "document the item, make it private or delete it");
+    }
+}
+
 #[test]
 fn named_rules() {
-    for folder in ["alliance/src", "scheduler"] {
-        let mut found = lines_with(folder, "Format::V", &["tests", "/api/legacy.rs"]);
-        // The unit tests of this function name the formats that they try.
-        found.retain(|line| !line.contains("check_drawing_name_in("));
-
+    for folder in ["alliance/src", "scheduler/store"] {
+        let found = lines_with(folder, "Format::V", &["tests"]);
         assert_eq!(found, Vec::<String>::new(), "name the rule in alliance/src/base/features.rs");
     }
 
@@ -73,7 +144,7 @@ fn named_rules() {
 
 #[test]
 fn the_check_finds_what_it_looks_for() {
-    assert!(!lines_with("scheduler", "Format::V", &["tests"]).is_empty());
+    assert!(!lines_with("alliance/src", "Format::", &["tests"]).is_empty());
     assert!(!lines_with("scheduler", "openraft::", &[]).is_empty());
     assert!(!lines_with("scheduler", "millpool_solver::", &[]).is_empty());
     assert!(!lines_with("scheduler", "fjall::", &[]).is_empty());
@@ -84,8 +155,7 @@ fn the_check_finds_what_it_looks_for() {
 fn metrics_used(folder: &str) -> BTreeSet<String> {
     let files = rust_files(&workspace().join(folder));
     let mut used = BTreeSet::new();
-    // Log targets look like metric names.
-    for file in files.into_iter().filter(|file| !file.ends_with("logging.rs")) {
+    for file in files {
         let text = read(&file);
         // Skip the table of descriptions, but not the code after it.
         let text =
@@ -176,6 +246,9 @@ fn types_do_not_know_the_state() {
 /// No build of the whole workspace turns injected bugs on; the coordinator's `main.rs` would not compile with them.
 #[test]
 fn injected_bugs_are_opt_in() {
-    assert_eq!(lines_with("scheduler/src", "assert!(!millpool_scheduler::injected::ENABLED", &[]).len(), 1);
+    assert_eq!(
+        lines_with("scheduler/src", "assert!(!millpool_scheduler_store::injected::ENABLED", &[]).len(),
+        1
+    );
     assert!(!dependencies("testing/sim").contains("planted"));
 }
