@@ -5,25 +5,31 @@ use crate::base::id::{BookingId, MachineId, OfferId, PlantId, PrincipalId, Sessi
 use crate::base::refusal::Refusal;
 use crate::base::window::Window;
 use crate::capacity::catalogue::Catalogue;
+use crate::capacity::holidays::PutHolidays;
 use crate::capacity::offer::Offer;
 use crate::capacity::planning::{Planned, Planning};
 use crate::capacity::registry::{Machine, Member, Plant, Policy, Principal, Role};
 use crate::capacity::zone::ZoneOffsets;
 use crate::documents::Document;
-use crate::documents::Extension;
-use crate::fulfilment::{FairAct, Fulfil, PolicyChange};
+use crate::fulfilment::reminders::{MarkRead, SavePlant};
+use crate::fulfilment::slot::ExtendSlot;
+use crate::fulfilment::{Act, Fulfil, PolicyChange};
+use crate::learning::bid_prices::BidPrices;
+use crate::ledger::vat::PutVatProfile;
 use crate::ledger::{Billing, Segment};
 use crate::notifications::Cursor;
-use crate::orders::agreement::Priced;
 use crate::orders::arrange::{Change, Layout};
 use crate::orders::booking::Booking;
 use crate::orders::order::{Order, Terms};
 use crate::overtime::{Claim, LendOvertime, OvertimeTerms, PlanChange};
 use crate::own::Edit;
+use crate::parts::terms::NewMessage;
 use crate::people::join::JoinTicket;
 use crate::people::{Buyer, Person};
 use crate::schedule::line::MachineState;
 use crate::shopfloor::remote;
+use crate::shopfloor::reports::CountSource;
+use crate::supplies::PlantPrices;
 use millpool_messages::Message;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -198,6 +204,8 @@ pub enum Command {
         outbox: String,
         /// Consecutive events.
         events: Vec<Event>,
+        /// The source of each event's count; empty if the agent states none.
+        sources: Vec<CountSource>,
     },
     /// A buyer begins to operate the machine of an operation.
     OpenSession {
@@ -255,152 +263,74 @@ pub enum Command {
         /// What happened.
         what: Happening,
     },
+    /// Change a member's own work.
+    OwnEdit(Arc<Edit>),
+    /// Replace the policy together with its switches.
+    PolicyChange(Arc<PolicyChange>),
+    /// Replace the holidays of the alliance or a buyer.
+    PutHolidays(Arc<PutHolidays>),
+    /// Replace a member's payment details, and set its VAT rate.
+    PutVatProfile(Arc<PutVatProfile>),
+    /// Add time to an hourly slot.
+    ExtendSlot(ExtendSlot),
+    /// Offer overtime.
+    LendOvertime(Arc<LendOvertime>),
+    /// Apply a booking, an amendment or a repair together with its overtime and sub-lots.
+    ChangePlan(Arc<PlanChange>),
+    /// Replace a plant's price list.
+    PutPrices(Arc<PlantPrices>),
+    /// Create or replace a plant together with its site.
+    SavePlant(Arc<SavePlant>),
+    /// Mark messages as read.
+    MarkRead(MarkRead),
+    /// Send a question or a reply about an enquiry.
+    EnquiryMessage(Arc<NewMessage>),
+    /// Replace the bid prices.
+    PutBidPrices(Arc<BidPrices>),
 }
 
 impl Command {
-    /// The command of format 18 or later that `extension` holds.
-    #[doc(hidden)]
-    pub fn carrying(extension: Extension) -> Command {
-        Command::PutDocument(Document::carrying(extension))
-    }
-
-    /// The extension of a slot that it carries, if any.
-    pub(crate) fn extends_slot(&self) -> Option<&crate::fulfilment::slot::ExtendSlot> {
-        match self {
-            Command::PutDocument(Document { extension: Some(Extension::ExtendSlot(it)), .. }) => Some(it),
-            _ => None,
-        }
-    }
-
-    /// The command for a change to a member's own work.
-    #[doc(hidden)]
-    pub fn of_own_edit(edit: Edit) -> Command {
-        Command::PutDocument(Document::carrying(Extension::OwnEdit(Arc::new(edit))))
-    }
-
-    /// The command for a step of the rules for fair outcomes.
-    #[doc(hidden)]
-    pub fn of_fair_act(act: FairAct) -> Command {
-        Command::PutDocument(Document::carrying(Extension::FairAct(Arc::new(act))))
-    }
-
-    /// The command that replaces the policy together with its extension.
-    #[doc(hidden)]
-    pub fn of_policy_change(change: PolicyChange) -> Command {
-        Command::PutDocument(Document::carrying(Extension::PolicyChange(Arc::new(change))))
+    /// A person's step that plans no lots.
+    pub fn act(act: Act) -> Command {
+        Command::Fulfil(Box::new(Fulfil::Act(act, Layout::default())))
     }
 
     /// The command that offers overtime.
-    #[doc(hidden)]
     pub fn lend_overtime(offer: Offer, zone: ZoneOffsets, terms: OvertimeTerms) -> Command {
-        Command::carrying(Extension::LendOvertime(Arc::new(LendOvertime { offer, zone, terms })))
+        Command::LendOvertime(Arc::new(LendOvertime { offer, zone, terms }))
     }
 
     /// This booking with the overtime that it needs, if any.
-    #[doc(hidden)]
     pub fn with_overtime(self, claims: Vec<Claim>) -> Command {
         self.claiming(claims, None)
     }
 
     /// The same for a booking, or for the repair of a `rescued` lot.
-    #[doc(hidden)]
     pub fn claiming(self, claims: Vec<Claim>, rescued: Option<BookingId>) -> Command {
-        match claims.is_empty() {
-            true => self,
-            false => Command::of_plan_change(PlanChange {
-                command: self,
-                claims,
-                rescued,
-                sub_lots: Vec::new(),
-                times_queues: false,
-            }),
+        if claims.is_empty() {
+            return self;
         }
+
+        let change = PlanChange { command: self, claims, rescued, sub_lots: Vec::new(), times_queues: false };
+        Command::ChangePlan(Arc::new(change))
     }
 
-    /// The command that applies lots, moves and overtime together.
-    #[doc(hidden)]
-    pub fn of_plan_change(change: PlanChange) -> Command {
-        Command::carrying(Extension::ClaimOvertime(Arc::new(change)))
-    }
-
-    /// What it applies, if it is such a command.
-    #[doc(hidden)]
-    pub fn plan_change(&self) -> Option<&PlanChange> {
+    /// The booking, amendment or repair of a [`Command::ChangePlan`]. Any other command is its own base.
+    pub fn base(&self) -> &Command {
         match self {
-            Command::PutDocument(Document { extension: Some(Extension::ClaimOvertime(change)), .. }) => {
-                Some(change)
-            }
-            _ => None,
-        }
-    }
-
-    /// The booking, amendment or repair inside such a command, or else itself.
-    #[doc(hidden)]
-    pub fn without_overtime(&self) -> &Command {
-        self.plan_change().map_or(self, |change| &change.command)
-    }
-
-    /// A counter or an answer with a fixed price, unless that is 0.
-    #[doc(hidden)]
-    pub fn at_price(self, fen_per_piece: i64) -> Command {
-        match fen_per_piece {
-            0 => self,
-            _ => Command::carrying(Extension::Priced(Arc::new(Priced::new(self, fen_per_piece)))),
-        }
-    }
-
-    /// The reverse.
-    #[doc(hidden)]
-    pub fn priced(&self) -> Option<&Priced> {
-        match self {
-            Command::PutDocument(Document { extension: Some(Extension::Priced(priced)), .. }) => Some(priced),
-            _ => None,
-        }
-    }
-
-    /// The plant, outbox and events, if it is an agent's report.
-    #[doc(hidden)]
-    pub fn agent_report(&self) -> Option<(&PlantId, &String, &[Event])> {
-        match self {
-            Command::Report { plant, outbox, events } => Some((plant, outbox, events)),
-            Command::PutDocument(Document { extension: Some(Extension::CountedReport(report)), .. }) => {
-                Some((&report.plant, &report.outbox, &report.events))
-            }
-            _ => None,
+            Command::ChangePlan(change) => &change.command,
+            _ => self,
         }
     }
 
     /// Whether it stores a plant.
-    #[doc(hidden)]
     pub fn puts_plant(&self) -> bool {
-        matches!(
-            self,
-            Command::PutPlant { .. }
-                | Command::PutDocument(Document { extension: Some(Extension::SavePlant(_)), .. })
-        )
+        matches!(self, Command::PutPlant { .. } | Command::SavePlant(_))
     }
 
     /// Whether it replaces the policy.
-    #[doc(hidden)]
     pub fn puts_policy(&self) -> bool {
-        matches!(
-            self,
-            Command::PutPolicy { .. }
-                | Command::PutDocument(Document { extension: Some(Extension::PolicyChange(_)), .. })
-        )
-    }
-
-    pub(crate) fn puts_holidays(&self) -> bool {
-        matches!(self, Command::PutDocument(Document { extension: Some(Extension::PutHolidays(_)), .. }))
-    }
-
-    /// The change to own work that it carries, if any.
-    #[doc(hidden)]
-    pub fn own_edit(&self) -> Option<&Arc<Edit>> {
-        match self {
-            Command::PutDocument(Document { extension: Some(Extension::OwnEdit(edit)), .. }) => Some(edit),
-            _ => None,
-        }
+        matches!(self, Command::PutPolicy { .. } | Command::PolicyChange(_))
     }
 }
 
@@ -551,7 +481,6 @@ impl Happening {
     }
 
     /// Whether it is about a plant's own order.
-    #[doc(hidden)]
     pub fn is_of_own_order(&self) -> bool {
         self.booking().is_some_and(|id| id.own_number().is_some())
     }
@@ -590,7 +519,7 @@ pub struct Disturbed {
 }
 
 /// What was done.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reply {
     /// No result. Under a request id it means that the request was refused for good, so no RPC may succeed with it.
     Done,

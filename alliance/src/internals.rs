@@ -2,6 +2,8 @@
 //!
 //! A unit test that applied an entry would compile the whole crate a second time.
 
+#![expect(missing_docs, reason = "each item forwards to a documented private one")]
+
 #[cfg(feature = "planted")]
 pub use crate::base::injected::gates::{Gate, invert_gate, take_asked_gates};
 #[cfg(feature = "planted")]

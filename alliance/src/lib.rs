@@ -48,60 +48,39 @@ mod capacity;
 mod changelog;
 pub mod command;
 pub mod documents;
-#[doc(hidden)]
 pub mod fulfilment;
 mod hooks;
-#[doc(hidden)]
 pub mod internals;
-#[doc(hidden)]
 pub mod learning;
 pub mod ledger;
 pub mod notifications;
 mod orders;
-#[doc(hidden)]
 pub mod overtime;
-#[doc(hidden)]
 pub mod own;
-#[doc(hidden)]
 pub mod parts;
 pub mod people;
 mod replication;
 mod reporting;
-#[doc(hidden)]
 pub mod sample;
 mod schedule;
 mod shopfloor;
 pub mod state;
-#[doc(hidden)]
 pub mod supplies;
 
-#[doc(hidden)]
 pub use base::features::Feature;
 pub use base::{
     digest, encoding, family, format, id, injected, refusal, restoration, stored_text, table, window,
 };
-#[doc(hidden)]
 pub use capacity::holidays;
 pub use capacity::{calendar, catalogue, import, lending, notice, offer, planning, registry, zone};
-#[doc(hidden)]
 pub use orders::reference_rules as references;
-#[doc(hidden)]
 pub use orders::{agreement, disturbance};
 pub use orders::{arrange, booking, details, eligibility, lots, nc_program, order, pieces, price, retention};
 pub use replication::{idempotency, invariants};
-#[doc(hidden)]
 pub use schedule::forecast;
 pub use schedule::{cost, line, rescheduling, rules};
-#[doc(hidden)]
 pub use shopfloor::reports;
 pub use shopfloor::{offline, program, progress, remote, totals, usage};
-
-// Names of release 9a0c8af.
-#[doc(hidden)]
-pub use {
-    idempotency as answer, injected as planted, offline as silence, rescheduling as giving_way,
-    totals as tally, usage as account,
-};
 
 pub use booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Promise, Status, Step};
 pub use command::{Caller, Command, Entry, Move, Outcome, PlanFigures, PlanKind, Reply};

@@ -135,6 +135,7 @@ pub fn order(route: Vec<Operation>) -> Order {
         reference: "PO-1".into(),
         quantity: 1,
         material: "steel".into(),
+        supplies: Default::default(),
         size: Size { x_mm: 100, y_mm: 100, z_mm: 100 },
         mass_g: 1000,
         route,
@@ -313,7 +314,8 @@ impl Alliance {
         let seq = self.events.entry(plant.clone()).or_insert(0);
         *seq += 1;
         let event = Event { seq: *seq, at, machine: machine_id(machine), what };
-        match self.ok(operator(), Command::Report { plant, outbox, events: vec![event] }) {
+        match self.ok(operator(), Command::Report { plant, outbox, events: vec![event], sources: Vec::new() })
+        {
             Reply::Applied(_, refused) => refused.into_iter().next().map(|(_, why)| why),
             other => panic!("applied, not {other:?}"),
         }

@@ -126,7 +126,6 @@ impl State {
     }
 
     /// Whether a feature applies in the cluster's format.
-    #[doc(hidden)]
     #[inline]
     #[cfg_attr(feature = "planted", track_caller)]
     pub fn has(&self, feature: Feature) -> bool {
@@ -134,26 +133,19 @@ impl State {
     }
 
     /// Refuses `what` until the cluster's format has a feature.
-    #[doc(hidden)]
     #[cfg_attr(feature = "planted", track_caller)]
     pub fn require(&self, feature: Feature, what: &str) -> Result<(), Refusal> {
-        if self.has(feature) { Ok(()) } else { Err(self.format_too_old(feature.since(), what)) }
-    }
+        if self.has(feature) {
+            return Ok(());
+        }
 
-    /// Refuses `feature` until the cluster writes `format`: a coordinator of an older release would ignore or misread it.
-    pub fn require_format(&self, format: Format, feature: &str) -> Result<(), Refusal> {
-        if self.format >= format { Ok(()) } else { Err(self.format_too_old(format, feature)) }
-    }
-
-    fn format_too_old(&self, format: Format, feature: &str) -> Refusal {
         let message = msg!(
             "format-too-old",
-            "{feature} needs storage format {format}, and the cluster writes {current}; finish upgrading every coordinator and \
-             remove any --format-max setting",
-            feature,
-            format,
+            "{feature} needs storage format {format}, and the cluster writes {current}; finish upgrading every coordinator",
+            feature = what,
+            format = feature.since(),
             current = self.format
         );
-        Refusal::new(Reason::WrongStatus, message)
+        Err(Refusal::new(Reason::WrongStatus, message))
     }
 }

@@ -14,7 +14,6 @@ macro_rules! features {
     ($($format:ident { $($(#[$doc:meta])* $name:ident,)* })*) => {
         /// A rule that applies from some format on.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        #[non_exhaustive]
         pub enum Feature {
             $($($(#[$doc])* $name,)*)*
         }
@@ -124,8 +123,6 @@ features! {
         PlantForm,
         /// A message is unread until the other side opens it.
         UnreadMessages,
-        /// Alerts can go to Feishu.
-        FeishuChannels,
         /// An hourly slot can be extended.
         SlotExtensions,
         /// A slot is not charged while other work has its machine.
@@ -217,11 +214,19 @@ features! {
         /// The leader stores bid prices for machine time.
         BidPrices,
     }
+
+    V21 {
+        /// Every command and table has its own place in entries and snapshots. Before, some travelled as documents.
+        FlatLayout,
+        /// A Feishu channel has its own kind. Before, its URL told.
+        FeishuKind,
+        /// A reported reason never counts as one of the state machine's own causes.
+        ReportedCauses,
+    }
 }
 
 impl Format {
     /// Whether a feature applies in this format.
-    #[doc(hidden)]
     #[inline]
     #[cfg_attr(feature = "planted", track_caller)]
     pub fn has(self, feature: Feature) -> bool {

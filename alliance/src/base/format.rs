@@ -26,22 +26,20 @@ impl Format {
     pub const V18: Format = Format(18);
     /// Agreements, the sources of counts, and stored refusals of agents' events. A machine never runs two own steps at once,
     /// and the second of two starts within a minute ends the first.
-    #[doc(hidden)]
     pub const V19: Format = Format(19);
     /// The format of version 0.4.0.
-    #[doc(hidden)]
     pub const V20: Format = Format(20);
+    /// The format of version 0.5.0.
+    pub const V21: Format = Format(21);
     /// Every format that this release reads, oldest first.
-    pub const ALL: &[Format] = &[Self::V14, Self::V15, Self::V16, Self::V17, Self::V18, Self::V19, Self::V20];
+    pub const ALL: &[Format] =
+        &[Self::V14, Self::V15, Self::V16, Self::V17, Self::V18, Self::V19, Self::V20, Self::V21];
     /// The oldest format that is read. It never changes.
     pub const OLDEST: Format = Self::V14;
     /// The format of the previous release, from which a rolling upgrade starts. Not a gate.
     pub const PREVIOUS: Format = Self::ALL[Self::ALL.len() - 2];
     /// The format of this release. Not a gate.
     pub const NEWEST: Format = Self::ALL[Self::ALL.len() - 1];
-    /// An older name of [`Format::OLDEST`].
-    pub const FORMER: Format = Self::OLDEST;
-
     /// The format of this number, if this release reads it.
     pub fn of(number: u32) -> Option<Format> {
         Some(Format(number)).filter(|format| *format == Self::UNTOLD || Self::ALL.contains(format))
@@ -50,11 +48,6 @@ impl Format {
     /// Its number, as it stands in entries and snapshots.
     pub fn number(self) -> u32 {
         self.0
-    }
-
-    /// Whether the rules of format 14 apply.
-    pub fn is_former(self) -> bool {
-        self < Self::V15
     }
 }
 

@@ -70,19 +70,16 @@ const OWN_LOT: u8 = u8::MAX;
 
 impl BookingId {
     /// The id of a member's own order in dispatch lists and reports: `w000001` and on, within each company.
-    #[doc(hidden)]
     pub fn of_own_order(number: u32) -> Self {
         Self(OWN_BIT | u64::from(number), OWN_LOT)
     }
 
     /// The number of the own order that it names, if it names one.
-    #[doc(hidden)]
     pub fn own_number(self) -> Option<u32> {
         (self.1 == OWN_LOT && self.0 & OWN_BIT != 0).then_some(self.0 as u32)
     }
 
     /// [`BookingId::parse`] that also reads the id of an own order.
-    #[doc(hidden)]
     pub fn parse_reported(text: &str) -> Result<Self, Refusal> {
         let own = text.strip_prefix('w').and_then(|digits| digits.parse().ok()).map(Self::of_own_order);
         own.filter(|id| id.to_string() == text).map_or_else(|| Self::parse(text), Ok)

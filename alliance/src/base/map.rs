@@ -6,7 +6,6 @@
 use std::borrow::Borrow;
 use std::cmp::Ordering;
 use std::ops::{Bound, Range, RangeBounds};
-use std::panic::UnwindSafe;
 use std::sync::Arc;
 
 /// A node with more entries is split. The first change after a clone copies one node on each level.
@@ -23,9 +22,6 @@ pub(super) struct Map<K, V> {
     /// The number of values in all leaves.
     len: usize,
 }
-
-// `Table` was released with these bounds, and `Arc` alone would narrow them.
-impl<K: UnwindSafe, V: UnwindSafe> UnwindSafe for Map<K, V> {}
 
 type Entry<K, V> = (K, Slot<K, V>);
 

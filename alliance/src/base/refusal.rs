@@ -93,9 +93,9 @@ pub struct Obstacle {
     /// The requirement's field name.
     pub requirement: &'static str,
     /// What the order asks.
-    pub asked: String,
+    pub asked: Message,
     /// The best that machines of the class have.
-    pub available: String,
+    pub available: Message,
     /// Machines of the class that do not meet it.
     pub excluded: u32,
     /// Machines of the class.
@@ -111,7 +111,7 @@ pub struct Refusal {
     /// The reason.
     pub reason: Reason,
     /// One sentence for people.
-    pub message: String,
+    pub message: Message,
     /// The field at fault; empty if none is.
     pub field: String,
     /// Its value.
@@ -125,26 +125,9 @@ pub struct Refusal {
 impl Refusal {
     /// A refusal.
     pub fn new(reason: Reason, message: Message) -> Self {
-        Self::because(reason, message.into_sentence())
-    }
-
-    /// A refusal of a field's value. The id of `accepted` starts with `accepted-`.
-    pub fn of_field(reason: Reason, field: &str, value: impl ToString, accepted: Message) -> Self {
-        let refusal = Self::invalid(reason, field, value, accepted.english());
-        let typed = accepted.with("field_path", field.to_arg()).with("field_value", refusal.value.to_arg());
-        Refusal { message: typed.worded(refusal.message).into_sentence(), ..refusal }
-    }
-
-    /// Its message with id and arguments, for a response. The result depends on the process, so never store it.
-    pub fn typed(&self) -> Message {
-        Message::of_sentence(&self.message)
-    }
-
-    /// A refusal that cannot be translated; prefer [`Refusal::new`].
-    pub fn because(reason: Reason, message: impl Into<String>) -> Self {
         Refusal {
             reason,
-            message: message.into(),
+            message,
             field: String::new(),
             value: String::new(),
             accepted: String::new(),
@@ -152,16 +135,16 @@ impl Refusal {
         }
     }
 
-    /// A refusal of a field's value that cannot be translated; prefer [`Refusal::of_field`].
-    pub fn invalid(reason: Reason, field: &str, value: impl ToString, accepted: &str) -> Self {
+    /// A refusal of a field's value. The id of `accepted` starts with `accepted-`.
+    pub fn of_field(reason: Reason, field: &str, value: impl ToString, accepted: Message) -> Self {
         let value: String = value.to_string().chars().take(80).collect();
-        Refusal {
-            message: format!("{field} is {value:?}; accepted: {accepted}"),
-            field: field.to_owned(),
-            value,
-            accepted: accepted.to_owned(),
-            ..Self::because(reason, "")
-        }
+        let accepted_text = accepted.to_string();
+
+        let message = accepted
+            .with("field_path", field.to_arg())
+            .with("field_value", value.to_arg())
+            .worded(format!("{field} is {value:?}; accepted: {accepted_text}"));
+        Refusal { field: field.to_owned(), value, accepted: accepted_text, ..Self::new(reason, message) }
     }
 
     /// An id that nothing has.

@@ -3,14 +3,12 @@
 //! A digest is the exclusive-or of the rows' hashes. A change takes the old row's out; the new one's is put in when a
 //! thousand changes have come together, or reckoned when somebody asks: a machine's row changes with every booking.
 
-use crate::base::digest::hash_of;
 use crate::base::encoding::{Encode, checksum};
 use crate::base::injected::{Bug, planted};
 use crate::base::map::Map;
 use crate::base::stack::Stack;
 use std::borrow::Borrow;
 use std::cmp::Ordering;
-use std::hash::Hash;
 use std::ops::RangeBounds;
 
 /// Changes after which rows get their hashes. Few with injected bugs, so that short random sequences reach it.
@@ -214,21 +212,6 @@ impl<K: Ord + Clone + Encode, V: Clone + Encode> Table<K, V> {
     /// [`Table::checksum`] without the cached row hashes. O(n).
     pub fn recomputed_checksum(&self) -> u64 {
         self.iter().fold(0, |sum, (key, value)| sum ^ checksum(&(key, value)))
-    }
-}
-
-impl<K: Ord + Clone + Hash, V: Clone + Hash> Table<K, V> {
-    /// The exclusive-or of all entries' hashes by [`Hash`]. O(n).
-    #[deprecated = "`Hash` may change between builds; the state hash uses `checksum`"]
-    pub fn digest(&self) -> u64 {
-        self.iter().fold(0, |sum, entry| sum ^ hash_of(&entry))
-    }
-
-    /// The same as [`Table::digest`].
-    #[deprecated = "`Hash` may change between builds; the state hash uses `recomputed_checksum`"]
-    #[allow(deprecated)]
-    pub fn digest_anew(&self) -> u64 {
-        self.digest()
     }
 }
 

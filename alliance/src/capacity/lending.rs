@@ -236,11 +236,11 @@ impl State {
             self.edit_station(id, |s| s.down = None);
             self.recompute_open(id);
         }
-        let touched = self.recompute([id.clone()].into()).map_err(|r| disturb(r.typed()))?;
+        let touched = self.recompute([id.clone()].into()).map_err(|r| disturb(r.message))?;
         let to_come = station.line.iter().filter(|o| o.phase != Phase::Done);
         let work = to_come.filter_map(|o| o.operation()).map(|(booking, _)| booking);
         self.check_bookings(&before, touched.into_iter().chain(work).collect())
-            .map_err(|r| disturb(r.typed()))
+            .map_err(|r| disturb(r.message))
     }
 
     pub(crate) fn create_offer(&mut self, caller: &Caller, offer: Offer) -> Result<Reply, Refusal> {

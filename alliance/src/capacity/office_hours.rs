@@ -42,7 +42,6 @@ impl State {
 
     /// The plant's closing time, `days` after the working day on which it can first act on what it
     /// gets at `from`. Counting whole days keeps a quoted date valid until the next closing time.
-    #[doc(hidden)]
     pub fn closing_time_after(&self, plant: &PlantId, from: i64, days: u32) -> i64 {
         let offset_s = i64::from(self.policy.commercial.offset_s());
         let first_second = self.working_after(Some(plant), from, 1) - 1;

@@ -9,7 +9,6 @@ use crate::orders::retention::{HISTORY_KEEP_MAX_S, HISTORY_KEEP_MIN_S};
 use crate::shopfloor::totals::{DAY_S, SHIFT_MIN_S};
 use millpool_messages::{Arg, List, ToArg, msg};
 use std::collections::BTreeSet;
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 /// Dearest rate, fen an hour.
@@ -213,7 +212,6 @@ impl Machine {
     }
 
     /// Whether it was created for own work, and cannot be lent until it is described.
-    #[doc(hidden)]
     pub fn has_only_a_name(&self) -> bool {
         self.materials.is_empty()
     }
@@ -448,47 +446,6 @@ pub struct Policy {
     pub fulfilment: Option<Arc<Rules>>,
     /// Operators who sign in must use a second factor.
     pub operators_need_totp: bool,
-}
-
-/// What was added later adds nothing to the hash where it is not set, so that versions agree.
-impl Hash for Policy {
-    fn hash<H: Hasher>(&self, hasher: &mut H) {
-        let Policy {
-            freeze_s,
-            lead_s,
-            promise_slack_s,
-            quote_valid_s,
-            tardiness_fen_per_minute,
-            transport,
-            grid_factors,
-            request_id_keep_s,
-            holds_max_per_buyer,
-            revision,
-            history_keep_s,
-            day_start_s,
-            shift_s,
-            commercial,
-            fulfilment,
-            operators_need_totp,
-        } = self;
-        (freeze_s, lead_s, promise_slack_s, quote_valid_s, tardiness_fen_per_minute).hash(hasher);
-        (transport, grid_factors, request_id_keep_s, holds_max_per_buyer, revision).hash(hasher);
-        if *history_keep_s != 0 {
-            history_keep_s.hash(hasher);
-        }
-        if (*day_start_s, *shift_s) != (0, 0) {
-            (day_start_s, shift_s).hash(hasher);
-        }
-        if *commercial != CommercialRules::default() {
-            commercial.hash(hasher);
-        }
-        if *operators_need_totp {
-            operators_need_totp.hash(hasher);
-        }
-        if let Some(rules) = fulfilment {
-            rules.hash(hasher);
-        }
-    }
 }
 
 impl Default for Policy {

@@ -6,6 +6,7 @@ use crate::base::window::Window;
 use crate::capacity::calendar::{Calendar, CalendarDay, format_day};
 use crate::capacity::offer::{Offer, Shift};
 use crate::capacity::registry::{Machine, Plant, Principal};
+use crate::fulfilment::Act;
 use crate::fulfilment::{Company, HourlyMachine};
 use crate::ledger::{BillingProfile, ChangedField, Dispute};
 use crate::people::{Person, Profile, Rights};
@@ -224,4 +225,12 @@ pub(super) fn ruling(dispute: &Dispute, is_answered: bool) -> Facts {
     Facts::of("credit_fen", dispute.credit_fen)
         .and("reason", &dispute.resolution)
         .flag("unanswered", dispute.respondent().is_some() && !is_answered)
+}
+
+/// What the log says of a person's step.
+pub(super) fn of_act(act: &Act) -> Facts {
+    if act.action.is_exception() || act.names_remedy() {
+        return Facts::of("reason", &act.text).number("pieces", act.count.unwrap_or(0).into());
+    }
+    Facts::default().number("pieces", act.pieces.into()).number("amount_fen", act.amount_fen)
 }

@@ -10,7 +10,6 @@ use crate::base::table::Table;
 use crate::capacity::planning::Planning;
 use crate::capacity::registry::Role;
 use crate::command::{Caller, Command, Entry, Happening};
-use crate::documents::{Document, Extension};
 use crate::fulfilment::Fulfil;
 use crate::ledger::*;
 use crate::orders::arrange::Change;
@@ -27,6 +26,12 @@ type Row = (String, Option<Account>, Facts);
 struct Records(Vec<ChangeRecord>);
 
 impl Records {
+    /// Adds a stated price to the last record.
+    fn add_price(&mut self, fen_per_piece: i64) {
+        let Some(record) = self.0.last_mut() else { return };
+        record.fields.extend(Facts::of("fen_per_piece", fen_per_piece).since(&Facts::default()));
+    }
+
     fn push(
         &mut self,
         action: String,
@@ -234,22 +239,8 @@ impl State {
         let party = |id: &BookingId| {
             own.clone().or_else(|| Some(Account::Buyer(self.bookings().get(id)?.buyer.clone())))
         };
-        if let Some(it) = entry.command.extends_slot() {
-            return records.step(
-                "extend-slot",
-                it.booking,
-                party(&it.booking),
-                none.number("extra_s", it.extra_s),
-            );
-        }
 
-        if let Some(priced) = entry.command.priced() {
-            self.requested_change(&Entry { command: priced.command.clone(), ..entry.clone() }, records);
-            let price = Facts::of("fen_per_piece", priced.fen_per_piece).since(&none);
-            return records.0.last_mut().into_iter().for_each(|record| record.fields.extend(price.clone()));
-        }
-
-        match entry.command.without_overtime() {
+        match entry.command.base() {
             Command::Cancel { booking, reason } => {
                 records.step("cancel-booking", booking, party(booking), Facts::of("reason", reason))
             }
@@ -259,6 +250,12 @@ impl State {
             Command::Arrange { change: Change::Remake { booking }, .. } => {
                 records.step("remake", booking, party(booking), none)
             }
+            Command::ExtendSlot(it) => records.step(
+                "extend-slot",
+                it.booking,
+                party(&it.booking),
+                none.number("extra_s", it.extra_s),
+            ),
             Command::AcceptShort { booking } => records.step("accept-short", booking, party(booking), none),
             Command::OpenSession { booking, .. } => {
                 records.step("open-session", booking, party(booking), none)
@@ -280,7 +277,7 @@ impl State {
             Command::Billing(command) => self.billing_change(command, records),
             Command::Fulfil(command) => match &**command {
                 Fulfil::Act(act, _) => {
-                    let facts = none.number("pieces", act.pieces.into()).number("amount_fen", act.amount_fen);
+                    let facts = facts::of_act(act);
                     // A plant also sees what an operator does to its job.
                     let job = self
                         .traveller(act.booking)
@@ -291,8 +288,11 @@ impl State {
                         dashed(&format!("{:?}", act.action)),
                         act.booking.to_string(),
                         readers,
-                        facts.since(&Facts::default()),
+                        facts.since(&none),
                     );
+                    if act.fen_per_piece != 0 {
+                        records.add_price(act.fen_per_piece);
+                    }
                 }
                 Fulfil::BookSlot(slot) => {
                     records.step("book-slot", &slot.machine, own, none.list("booking", slot.replaces))
@@ -303,19 +303,7 @@ impl State {
                 }
                 _ => self.other_change(entry, records),
             },
-            Command::PutDocument(Document { extension: Some(Extension::FairAct(act)), .. }) => {
-                let facts = Facts::of("reason", &act.text).number("pieces", act.count.unwrap_or(0).into());
-                let job =
-                    self.traveller(act.booking).and_then(|t| t.job(act.subject)).filter(|_| own.is_none());
-                let readers = [party(&act.booking), job.map(|job| Account::Member(job.member.clone()))];
-                records.push(
-                    dashed(&format!("{:?}", act.action)),
-                    act.booking.to_string(),
-                    readers,
-                    facts.since(&none),
-                );
-            }
-            Command::PutDocument(Document { extension: Some(Extension::PolicyChange(change)), .. }) => {
+            Command::PolicyChange(change) => {
                 let facts = Facts::of("fair_outcomes", change.extension.fair_outcomes)
                     .and("adaptive_reserves", change.extension.adaptive_reserves)
                     .and("overtime_limit_fen", change.extension.overtime_limit_fen);
@@ -348,6 +336,9 @@ impl State {
                         self.plant_account(&answer.plant),
                         none.number("amount_fen", answer.one_off_fen),
                     );
+                    if let Some(terms) = &answer.terms {
+                        records.add_price(terms.fen_per_piece);
+                    }
                 }
                 PartCommand::Close(id) => records.step("close-enquiry", id, own, none),
             },

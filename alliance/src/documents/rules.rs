@@ -22,9 +22,6 @@ impl State {
     pub(crate) fn put_document(&mut self, document: Document) -> Result<Reply, Refusal> {
         self.require(Feature::Documents, "a saved mapping or an order list")?;
         let key = &document.key;
-        if key.kind == super::DocumentKind::Extension {
-            return Err(Refusal::unknown("document.kind", "extension"));
-        }
         let is_quotation = key.kind == super::DocumentKind::Quotation;
         if is_quotation {
             self.require(Feature::Quotations, "a quotation")?;

@@ -4,8 +4,9 @@ use crate::base::id::{BookingId, PlantId};
 use crate::ledger::Account;
 use crate::people::Duties;
 
-/// A step. The API documents each.
+/// A step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[expect(missing_docs, reason = "the API's enumeration of the same name documents each variant")]
 pub enum Action {
     AcceptJob,
     DeclineJob,
@@ -34,6 +35,18 @@ pub enum Action {
     ConfirmReport,
     DiscardReport,
     OpenDrawing,
+    ReportNotReceived,
+    CorrectCount,
+    ReportLost,
+    Concede,
+    Rule,
+    StopJob,
+    DropRemake,
+    RequestReturn,
+    NameProcessor,
+    ClaimDamages,
+    BackdateSending,
+    FinishRest,
 }
 
 impl Action {
@@ -53,10 +66,35 @@ impl Action {
             | Receive
             | AcceptParts
             | RejectParts
-            | OpenDrawing => Duties::PLANNER.or(Duties::FLOOR),
-            Credit | Object => Duties::PLANNER.or(Duties::FINANCE),
+            | OpenDrawing
+            | ReportNotReceived
+            | CorrectCount
+            | NameProcessor
+            | BackdateSending
+            | FinishRest => Duties::PLANNER.or(Duties::FLOOR),
+            Credit | Object | Concede | Rule | ClaimDamages => Duties::PLANNER.or(Duties::FINANCE),
             _ => Duties::PLANNER,
         }
+    }
+
+    /// Whether it corrects, contests or unwinds the normal course of an order.
+    pub fn is_exception(self) -> bool {
+        use Action::*;
+        matches!(
+            self,
+            ReportNotReceived
+                | CorrectCount
+                | ReportLost
+                | Concede
+                | Rule
+                | StopJob
+                | DropRemake
+                | RequestReturn
+                | NameProcessor
+                | ClaimDamages
+                | BackdateSending
+                | FinishRest
+        )
     }
 
     /// Every action.
@@ -88,11 +126,24 @@ impl Action {
         Self::ConfirmReport,
         Self::DiscardReport,
         Self::OpenDrawing,
+        Self::ReportNotReceived,
+        Self::CorrectCount,
+        Self::ReportLost,
+        Self::Concede,
+        Self::Rule,
+        Self::StopJob,
+        Self::DropRemake,
+        Self::RequestReturn,
+        Self::NameProcessor,
+        Self::ClaimDamages,
+        Self::BackdateSending,
+        Self::FinishRest,
     ];
 }
 
-/// What is to be done. The API documents each.
+/// What is to be done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[expect(missing_docs, reason = "the API's enumeration of the same name documents each variant")]
 pub enum TodoKind {
     ReviewJob,
     AnswerCounter,

@@ -2,7 +2,8 @@
 
 use super::action::Action;
 use super::company::Company;
-use super::job::OperationTimes;
+use super::job::{OperationTimes, Remedy};
+use super::outcome_record::Processor;
 use super::slot::{HourlyMachine, SlotRequest};
 use super::transfer::Arranger;
 use crate::base::id::BookingId;
@@ -12,7 +13,7 @@ use crate::orders::arrange::Layout;
 use crate::orders::details::Drawing;
 use std::sync::Arc;
 
-/// A command of format 17.
+/// A fulfilment command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Fulfil {
     /// A step, with the lots of a remake if it plans one.
@@ -64,6 +65,20 @@ pub struct Act {
     pub arranged_by: Option<Arranger>,
     /// For an objection: the disputed charge, which the leader may have to read from disk.
     pub entry: Option<Arc<LedgerEntry>>,
+    /// Corrected, lost, finished or ruled pieces.
+    pub count: Option<u32>,
+    /// For a ruling on a transfer: who bears the missing pieces and the delay.
+    pub liable: Option<Arranger>,
+    /// The company that does an outside step.
+    pub processor: Option<Processor>,
+    /// Claimed or awarded damages.
+    pub damages_fen: Option<i64>,
+    /// When a transfer really left.
+    pub sent_at: i64,
+    /// For a rejection: what the buyer asks for.
+    pub wanted: Option<Remedy>,
+    /// For a counter: the price of a good piece; 0 for pay by use.
+    pub fen_per_piece: i64,
 }
 
 /// A person's report.
@@ -100,6 +115,11 @@ pub struct Delivered {
 }
 
 impl Act {
+    /// Whether it rejects parts, and says which remedy the buyer wants.
+    pub(crate) fn names_remedy(&self) -> bool {
+        self.action == Action::RejectParts && self.wanted.is_some()
+    }
+
     /// A step without arguments.
     pub fn new(booking: BookingId, action: Action, subject: u32) -> Act {
         Act {
@@ -118,6 +138,13 @@ impl Act {
             tracking_number: String::new(),
             arranged_by: None,
             entry: None,
+            count: None,
+            liable: None,
+            processor: None,
+            damages_fen: None,
+            sent_at: 0,
+            wanted: None,
+            fen_per_piece: 0,
         }
     }
 }

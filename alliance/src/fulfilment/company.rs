@@ -27,6 +27,8 @@ pub enum ChannelKind {
     Signed,
     /// Email, if the operator has configured a mail server.
     Email,
+    /// A Feishu or Lark group robot.
+    Feishu,
 }
 
 /// The address of a plant or of a buyer.
@@ -121,12 +123,10 @@ impl Company {
 
 impl Channel {
     /// How the path of a Feishu or Lark robot's URL begins.
-    #[doc(hidden)]
     pub const FEISHU_PATH: &str = "/open-apis/bot/v2/hook/";
 
-    /// Whether its URL is a Feishu robot's. [`ChannelKind`] cannot gain a variant, so the URL overrides `kind`.
-    #[doc(hidden)]
-    pub fn is_feishu(&self) -> bool {
+    /// Whether its URL is a Feishu robot's.
+    pub(crate) fn has_feishu_url(&self) -> bool {
         let path = self.target.match_indices('/').nth(2).map(|(start, _)| &self.target[start..]);
         path.is_some_and(|path| path.starts_with(Channel::FEISHU_PATH))
     }

@@ -4,18 +4,16 @@
 //! booking is reconciled with it, as its bill is. So jobs, transfers and to-do lines follow the plan, whichever rule changed it.
 //! Times are seconds since the Unix epoch.
 //!
-//! Released commands and snapshots expose the traveller's types, so they cannot grow. What the rules for fair outcomes add is in
-//! the booking's [`OutcomeRecord`].
+//! Disagreements, losses and waiting times are in the booking's [`OutcomeRecord`].
 
 mod action;
 mod commands;
 mod company;
-mod fair_act;
-mod fair_action;
 pub mod feed;
 mod job;
 mod outcome_record;
 mod outcome_tables;
+mod policy_switches;
 pub mod reminders;
 mod rules;
 pub mod slot;
@@ -31,8 +29,6 @@ pub use crate::orders::options::{BookedAnswer, Handover, HourlySlot, MaterialSup
 pub use action::{Action, Todo, TodoKind};
 pub use commands::{Act, DatedReport, Delivered, Fulfil, Unplaced};
 pub use company::{Alert, Channel, ChannelKind, Company, ReviewRule, Site};
-pub use fair_act::{FairAct, PolicyChange, PolicyExtension};
-pub use fair_action::FairAction;
 pub use job::{
     Counter, EndCause, FirstArticle, HeldReport, Job, JobStage, OperationTimes, Rejection, Remedy,
 };
@@ -43,6 +39,7 @@ pub use outcome_record::{
 };
 pub use outcome_tables::OutcomeImage;
 pub(crate) use outcome_tables::{OutcomeTables, Stored as StoredOutcomes};
+pub use policy_switches::{PolicyChange, PolicyExtension};
 #[cfg(feature = "planted")]
 pub(crate) use rules::faults;
 pub use rules::{OrderStage, Party, PlantRecord, Whereabouts};
@@ -52,6 +49,3 @@ pub use tables::FulfilmentImage;
 pub(crate) use tables::{Stored, Tables};
 pub use transfer::{Arranger, Cargo, Stop, Transfer};
 pub use traveller::{Debt, DrawingReader, DrawingRevision, Subject, TimelineEvent, TrackedLot, Traveller};
-
-// The name under which `State::dossier` was released.
-pub use outcome_record::OutcomeRecord as Dossier;

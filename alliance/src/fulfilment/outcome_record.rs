@@ -2,14 +2,15 @@
 //!
 //! The traveller's types are released and cannot grow. A booking follows the fair rules exactly if it has an outcome record.
 
-use super::fair_action::FairAction;
+use super::action::Action;
 use super::job::Remedy;
 use super::transfer::Stop;
 use crate::base::id::{BookingId, MemberId};
 use crate::ledger::{Account, Slot};
 
-/// What a disagreement is about. The API documents each.
+/// What a disagreement is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the API's enumeration of the same name documents each variant")]
 pub enum DisagreementKind {
     Count,
     Unsent,
@@ -99,8 +100,9 @@ pub struct Loss {
     pub is_unworked: bool,
 }
 
-/// How a count of pieces changed. The API documents each.
+/// How a count of pieces changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the API's enumeration of the same name documents each variant")]
 pub enum MovementKind {
     Sent,
     Received,
@@ -132,8 +134,9 @@ pub struct Movement {
     pub is_final: bool,
 }
 
-/// What a lot waits for. The API documents each.
+/// What a lot waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the API's enumeration of the same name documents each variant")]
 pub enum WaitReason {
     Material,
     Answer,
@@ -338,7 +341,7 @@ pub struct TakenStep {
     /// The event's number.
     pub event: u32,
     /// The step.
-    pub action: FairAction,
+    pub action: Action,
 }
 
 /// The record of one booking under the fair rules.

@@ -1,7 +1,7 @@
 //! The fulfilment tables of format 18.
 
-use super::fair_act::PolicyExtension;
 use super::outcome_record::OutcomeRecord;
+use super::policy_switches::PolicyExtension;
 use crate::base::declare::tables;
 use crate::base::id::BookingId;
 use std::sync::Arc;

@@ -293,9 +293,14 @@ impl Traveller {
 /// What a step is about, with its index in the traveller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Subject {
+    /// A lot.
     Lot(BookingId),
+    /// A job.
     Job(usize),
+    /// A transfer.
     Transfer(usize),
+    /// A rejection of parts.
     Rejection(usize),
+    /// A report that awaits confirmation.
     HeldReport(usize),
 }

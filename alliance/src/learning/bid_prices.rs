@@ -46,7 +46,6 @@ tables! {
     }
 }
 
-#[doc(hidden)]
 impl State {
     /// The prices in force, unless all are zero.
     pub fn bid_prices(&self) -> Option<&BidPrices> {

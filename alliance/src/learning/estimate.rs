@@ -24,7 +24,6 @@ const PLANNED_MAX_PERMILLE: i64 = 3000;
 
 /// What one operation of a part has taken, as the mean of the middle half of its latest lots.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct MeasuredTimes {
     /// Lots measured.
     pub lots: u32,
@@ -38,7 +37,6 @@ pub struct MeasuredTimes {
 
 impl Operation {
     /// Setup and run time of a lot at speed 1000, seconds.
-    #[doc(hidden)]
     pub fn stated_s(&self, pieces: i64) -> i64 {
         self.setup_s + self.run_s_per_lot + self.piece_ms().saturating_mul(pieces) / 1000
     }
@@ -72,7 +70,6 @@ impl Order {
     }
 
     /// Sets [`Order::planned_permille`] of every operation.
-    #[doc(hidden)]
     pub fn set_planned(&mut self, permille: impl Fn(&Order, usize) -> i64) {
         let mut all: Vec<u32> = (0..self.route.len()).map(|k| permille(self, k) as u32).collect();
         if all.iter().all(|permille| i64::from(*permille) == ONE) {
@@ -98,7 +95,6 @@ impl State {
     }
 
     /// The series of a buyer, a machine or the pool.
-    #[doc(hidden)]
     pub fn time_series(&self, kind: SeriesKind, owner: &str) -> Option<&Series> {
         self.learning
             .series
@@ -108,14 +104,12 @@ impl State {
     }
 
     /// The series of all buyers.
-    #[doc(hidden)]
     pub fn buyer_series(&self) -> impl Iterator<Item = &Series> {
         let all = self.learning.series.from((SeriesKind::Buyer, 0, 0)).map(|(_, series)| &**series);
         all.take_while(|series| series.kind == SeriesKind::Buyer)
     }
 
     /// The series of a buyer's parts.
-    #[doc(hidden)]
     pub fn part_series<'a>(&'a self, buyer: &'a PrincipalId) -> impl Iterator<Item = &'a Series> {
         let all =
             self.learning.series.from(key(SeriesKind::Part, buyer.as_str())).map(|(_, series)| &**series);
@@ -189,7 +183,6 @@ impl State {
     }
 
     /// Gives an amended order the booking's planned times if its route is the same, so that it can stay where it is; else new ones.
-    #[doc(hidden)]
     pub fn amend_learned_times(&self, id: BookingId, order: &mut Order) {
         let Some(booked) = self.bookings().get(&id.whole()) else { return };
         if booked.order.route != order.route {
@@ -202,7 +195,6 @@ impl State {
     }
 
     /// The first half of [`State::add_learned_times`]. Automatic pause rules are decided between the two.
-    #[doc(hidden)]
     pub fn add_expected_times(&self, buyer: &PrincipalId, order: &mut Order) {
         let applies =
             self.learns_times() && !self.learning.series.is_empty() && order.check(self.now).is_ok();
@@ -215,7 +207,6 @@ impl State {
     }
 
     /// Plans the stated time for operations whose longer planned time fits nowhere, even with nothing else booked.
-    #[doc(hidden)]
     pub fn fit_planned_times(&self, order: &mut Order) {
         order.set_planned(|order, k| match order.planned_permille(k) {
             permille if permille > ONE && self.fits_open_time(order, k) => permille,

@@ -19,7 +19,6 @@ const PROMISE_DAYS_MAX: usize = 732;
 /// Most optimisations that are kept. Beyond that, every other one of the older half is dropped.
 const PLANS_MAX: usize = 1000;
 
-#[doc(hidden)]
 impl State {
     /// The confidence with which a booking was promised, basis points; 0 if none was stated.
     pub fn stated_confidence_bp(&self, id: BookingId) -> u32 {

@@ -5,7 +5,6 @@ use crate::command::Caller;
 
 /// Who made a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Actor {
     /// The company and its role.
     pub caller: Caller,

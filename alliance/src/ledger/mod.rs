@@ -9,7 +9,6 @@ mod bill;
 mod books;
 mod changes;
 mod command;
-#[doc(hidden)]
 pub mod detail;
 mod month;
 pub mod ownership;
@@ -17,7 +16,6 @@ pub(crate) mod payout;
 mod record;
 mod rules;
 mod terms;
-#[doc(hidden)]
 pub mod vat;
 
 pub use crate::capacity::commercial::{
@@ -42,7 +40,6 @@ pub(crate) use books::Stored;
 pub use changes::Actor;
 
 // Stored types that only the coordinator's own crates use.
-#[doc(hidden)]
 pub use {
     accounting::{AccountingImage, BillingProfile, Closing, Hearing, SetOff, SigningKey},
     changes::{ChangeRecord, ChangedField},

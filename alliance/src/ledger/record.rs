@@ -91,6 +91,8 @@ pub enum Kind {
     CreditReversal,
     /// Nets a company's balances as buyer and as member.
     SetOff,
+    /// The VAT on a member's income of a month.
+    InputVat,
 }
 
 impl Kind {

@@ -81,14 +81,9 @@ pub(super) fn percent(vat_bp: u32) -> String {
 }
 
 impl Item {
-    /// The item of a member's VAT. [`Kind`] cannot grow, so it is the only compensation without a booking.
+    /// The item of a member's VAT. Its reference is the rate.
     pub(super) fn input_vat(member: MemberId, vat_bp: u32) -> Item {
-        Item { kind: Kind::Compensation, member: Some(member), reference: percent(vat_bp), ..Item::default() }
-    }
-
-    /// Whether it is the VAT on a member's income of a month. Its `kind` is then [`Kind::Compensation`], and its `reference` the rate.
-    pub fn is_input_vat(&self) -> bool {
-        self.kind == Kind::Compensation && self.booking.is_none() && self.reference.ends_with('%')
+        Item { kind: Kind::InputVat, member: Some(member), reference: percent(vat_bp), ..Item::default() }
     }
 }
 

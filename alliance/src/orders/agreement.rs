@@ -5,7 +5,7 @@ mod fixed_rules;
 mod lines;
 mod rules;
 
-pub use fixed::{FixedPrice, LotPrices, OfferTerms, OfferedPrice, Priced, ProposedPrice};
+pub use fixed::{FixedPrice, LotPrices, OfferTerms, OfferedPrice, ProposedPrice};
 pub(crate) use fixed::{divided, not_fixable};
 pub use lines::{Cancelled, Earned, Late, Line, LineKind, LossCredit, Lost, PriceLines, Rule, by_kind};
 
@@ -18,7 +18,6 @@ use std::sync::Arc;
 
 /// The agreement of one booking.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Agreement {
     /// The booking.
     pub booking: BookingId,

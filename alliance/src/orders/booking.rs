@@ -5,10 +5,10 @@ use crate::base::id::{BookingId, MachineId, PlantId, PrincipalId};
 use crate::base::window::LATEST;
 use crate::base::window::Window;
 use crate::capacity::commercial::CommercialTerms;
+use crate::orders::disturbance::DisturbanceCause;
 use crate::orders::order::Order;
 use crate::orders::price::{Carbon, Price};
 use millpool_messages::{Arg, Message, ToArg};
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 /// Most disturbances that are kept of one booking; the oldest go first, and lost pieces last.
@@ -108,20 +108,6 @@ pub struct Step {
     pub unlisted: Option<Window>,
 }
 
-/// What was added later adds nothing to the hash where it is not set, so that versions agree.
-impl Hash for Step {
-    fn hash<H: Hasher>(&self, hasher: &mut H) {
-        let Step { place, progress, pieces_scrapped, left, listed_at, unlisted } = self;
-        (place, progress, pieces_scrapped, left).hash(hasher);
-        if *listed_at != 0 {
-            listed_at.hash(hasher);
-        }
-        if let Some(unlisted) = unlisted {
-            unlisted.hash(hasher);
-        }
-    }
-}
-
 impl Step {
     /// Nothing done, and no place yet.
     pub fn waiting() -> Self {
@@ -204,6 +190,8 @@ pub struct Disturbance {
     pub reason: String,
     /// `reason`, for translation.
     pub typed_reason: Option<Message>,
+    /// The cause that rules decide by. None for a reported reason, and before format 17.
+    pub cause: Option<DisturbanceCause>,
 }
 
 /// One lot of a buyer's order. Most bookings are one lot; [`crate::lots`] puts several together.
@@ -243,45 +231,6 @@ pub struct Booking {
     pub amended_at: i64,
     /// Its commercial terms; None if all were off when it was booked.
     pub terms: Option<Arc<CommercialTerms>>,
-}
-
-/// As that of a [`Step`].
-impl Hash for Booking {
-    fn hash<H: Hasher>(&self, hasher: &mut H) {
-        let Booking {
-            id,
-            buyer,
-            order,
-            status,
-            steps,
-            promise,
-            hold_expires_at,
-            disturbances,
-            created_at,
-            revision,
-            over_at,
-            is_greenest,
-            is_split,
-            is_remake,
-            accepted_short,
-            amended_at,
-            terms,
-        } = self;
-        (id, buyer, order, status, steps, promise).hash(hasher);
-        (hold_expires_at, disturbances, created_at, revision).hash(hasher);
-        if *over_at != 0 {
-            over_at.hash(hasher);
-        }
-        if *is_greenest {
-            is_greenest.hash(hasher);
-        }
-        if *is_split || *is_remake || *accepted_short || *amended_at != 0 {
-            (is_split, is_remake, accepted_short, amended_at).hash(hasher);
-        }
-        if let Some(terms) = terms {
-            terms.hash(hasher);
-        }
-    }
 }
 
 impl Booking {

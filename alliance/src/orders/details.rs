@@ -108,7 +108,6 @@ fn ends_in(name: &str, extensions: &[&str]) -> bool {
 }
 
 /// Whether a file is only stored and downloaded, and never shown, unpacked or analysed.
-#[doc(hidden)]
 pub fn is_opaque_name(name: &str) -> bool {
     let is_creo_version = |(stem, version): (&str, &str)| {
         version.parse::<u16>().is_ok() && ends_in(stem, &["prt", "asm", "drw"])
@@ -117,7 +116,6 @@ pub fn is_opaque_name(name: &str) -> bool {
 }
 
 /// The kind of a file, if formats before 18 refuse its name. They take Creo's `part.prt.3` for a numbered NC program.
-#[doc(hidden)]
 pub fn file_of_format_18(name: &str) -> Option<&'static str> {
     ends_in(name, &OPAQUE_EXTENSIONS).then_some("a CAD file, an archive or a .i program")
 }

@@ -1,11 +1,11 @@
-//! The precise causes of disturbances. The released [`Disturbance`] has no field for one, so it is stored as its message.
+//! The precise causes of disturbances.
 
 use super::booking::Disturbance;
 use millpool_messages::{Message, msg};
 use std::sync::LazyLock;
 
 /// Why work was disturbed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum DisturbanceCause {
     /// The member withdrew its offer.
     OfferWithdrawn,
@@ -124,20 +124,15 @@ impl DisturbanceCause {
         }
     }
 
-    /// The cause that rules decide by. None for a person's words, and before format 17.
-    pub fn of(disturbance: &Disturbance) -> Option<Self> {
-        let id = disturbance.typed_reason.as_ref()?.id();
-        MESSAGES.iter().find(|(_, message)| message.id() == id).map(|(cause, _)| *cause)
+    /// The cause that a stored message stands for.
+    pub fn of_message(message: &Message) -> Option<Self> {
+        MESSAGES.iter().find(|(_, known)| known.id() == message.id()).map(|(cause, _)| *cause)
     }
 
     /// The cause to show. It also recognises those that were stored only as English text.
     pub fn shown(disturbance: &Disturbance) -> Option<Self> {
-        Self::of(disturbance).or_else(|| {
-            MESSAGES
-                .iter()
-                .find(|(_, message)| message.english() == disturbance.reason)
-                .map(|(cause, _)| *cause)
-        })
+        let by_text = || MESSAGES.iter().find(|(_, message)| message.english() == disturbance.reason);
+        disturbance.cause.or_else(|| by_text().map(|(cause, _)| *cause))
     }
 }
 
@@ -145,7 +140,7 @@ impl DisturbanceCause {
 pub(crate) fn is_blameless(disturbance: &Disturbance) -> bool {
     use DisturbanceCause::*;
     matches!(
-        DisturbanceCause::of(disturbance),
+        disturbance.cause,
         Some(
             JobDeclined | NewTimes | MaterialMissing | AllianceHolidays | EarlierJobStopped | OvertimeDropped
         )

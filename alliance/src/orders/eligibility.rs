@@ -3,24 +3,24 @@
 use crate::base::refusal::Obstacle;
 use crate::capacity::registry::Machine;
 use crate::orders::order::{Operation, Order};
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 
 /// One requirement: its name, whether a machine meets it, what was asked, what a machine has.
 struct Requirement {
     name: &'static str,
     meets: fn(&Order, &Operation, &Machine) -> bool,
-    asked: fn(&Order, &Operation) -> String,
+    asked: fn(&Order, &Operation) -> Message,
     /// A machine's value, ordered so that the greatest is the best.
-    has: fn(&Machine) -> (i64, String),
+    has: fn(&Machine) -> (i64, Message),
 }
 
-fn list<'a>(names: impl IntoIterator<Item = &'a String>) -> String {
+fn list<'a>(names: impl IntoIterator<Item = &'a String>) -> Message {
     let names: Vec<&str> = names.into_iter().map(String::as_str).collect();
-    if names.is_empty() { msg!("obstacle-none", "none").into_sentence() } else { names.join(", ") }
+    if names.is_empty() { msg!("obstacle-none", "none") } else { Message::verbatim(names.join(", ")) }
 }
 
-fn size(s: &crate::capacity::registry::Size) -> String {
-    format!("{} x {} x {} mm", s.x_mm, s.y_mm, s.z_mm)
+fn size(s: &crate::capacity::registry::Size) -> Message {
+    Message::verbatim(format!("{} x {} x {} mm", s.x_mm, s.y_mm, s.z_mm))
 }
 
 fn volume(s: &crate::capacity::registry::Size) -> i64 {
@@ -45,8 +45,8 @@ const REQUIREMENTS: &[Requirement] = &[
     Requirement {
         name: "axes_min",
         meets: |_, op, m| m.axes >= op.axes_min,
-        asked: |_, op| msg!("obstacle-at-least", "at least {least}", least = op.axes_min).into_sentence(),
-        has: |m| (m.axes.into(), m.axes.to_string()),
+        asked: |_, op| msg!("obstacle-at-least", "at least {least}", least = op.axes_min),
+        has: |m| (m.axes.into(), Message::verbatim(m.axes)),
     },
     Requirement {
         name: "size",
@@ -60,28 +60,27 @@ const REQUIREMENTS: &[Requirement] = &[
         asked: |order, op| {
             travels(order, op)
                 .max_by_key(|travel| travel.x_mm.max(travel.y_mm).max(travel.z_mm))
-                .map(size)
-                .unwrap_or_default()
+                .map_or_else(|| Message::verbatim(""), size)
         },
         has: |m| (volume(&m.envelope), size(&m.envelope)),
     },
     Requirement {
         name: "mass_g",
         meets: |order, _, m| order.mass_g <= m.mass_max_g,
-        asked: |order, _| order.mass_g.to_string(),
-        has: |m| (m.mass_max_g as i64, m.mass_max_g.to_string()),
+        asked: |order, _| Message::verbatim(order.mass_g),
+        has: |m| (m.mass_max_g as i64, Message::verbatim(m.mass_max_g)),
     },
     Requirement {
         name: "tolerance_um",
         meets: |_, op, m| op.tolerance_um == 0 || m.tolerance_um <= op.tolerance_um,
-        asked: |_, op| msg!("obstacle-at-most", "at most {most}", most = op.tolerance_um).into_sentence(),
-        has: |m| (-i64::from(m.tolerance_um), m.tolerance_um.to_string()),
+        asked: |_, op| msg!("obstacle-at-most", "at most {most}", most = op.tolerance_um),
+        has: |m| (-i64::from(m.tolerance_um), Message::verbatim(m.tolerance_um)),
     },
     Requirement {
         name: "material",
         // A slot need not name one, and is checked when it is booked.
         meets: |order, _, m| m.takes_material(order) || order.is_slot(),
-        asked: |order, _| order.material.clone(),
+        asked: |order, _| Message::verbatim(&order.material),
         has: |m| (m.materials.len() as i64, list(&m.materials)),
     },
     Requirement {
@@ -93,7 +92,7 @@ const REQUIREMENTS: &[Requirement] = &[
     Requirement {
         name: "setup_family",
         meets: |_, op, m| m.takes_family(&op.setup_family),
-        asked: |_, op| op.setup_family.clone(),
+        asked: |_, op| Message::verbatim(&op.setup_family),
         has: |m| (m.setup_families.len() as i64, list(&m.setup_families)),
     },
     Requirement {
@@ -101,9 +100,9 @@ const REQUIREMENTS: &[Requirement] = &[
         meets: |order, _, m| !order.excluded_plants.contains(&m.plant),
         asked: |order, _| {
             let plants: Vec<&str> = order.excluded_plants.iter().map(|p| p.as_str()).collect();
-            msg!("obstacle-not-in", "not in {plants}", plants = plants.join(", ")).into_sentence()
+            msg!("obstacle-not-in", "not in {plants}", plants = plants.join(", "))
         },
-        has: |_| (0, msg!("obstacle-excluded", "excluded by the order").into_sentence()),
+        has: |_| (0, msg!("obstacle-excluded", "excluded by the order")),
     },
 ];
 
@@ -149,8 +148,8 @@ pub fn obstacles<'a>(
     if count == 0 {
         return vec![obstacle(
             "class",
-            operation.class.name().into(),
-            msg!("obstacle-no-machine", "no machine of this class").into_sentence(),
+            Message::verbatim(operation.class.name()),
+            msg!("obstacle-no-machine", "no machine of this class"),
             0,
         )];
     }
@@ -158,7 +157,10 @@ pub fn obstacles<'a>(
         .iter()
         .filter_map(|r| {
             let excluded = of_class.clone().filter(|m| !(r.meets)(order, operation, m)).count() as u32;
-            let best = of_class.clone().map(|m| (r.has)(m)).max()?;
+            let best = of_class
+                .clone()
+                .map(|m| (r.has)(m))
+                .max_by_key(|(rank, shown)| (*rank, shown.to_string()))?;
             (excluded > 0).then(|| obstacle(r.name, (r.asked)(order, operation), best.1, excluded))
         })
         .collect();

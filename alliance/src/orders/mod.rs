@@ -1,13 +1,11 @@
 //! Orders and bookings: what is asked, promised, changed and kept.
 
-#[doc(hidden)]
 pub mod agreement;
 pub(crate) mod amounts;
 pub mod arrange;
 pub mod booking;
 pub(crate) mod cancellation;
 pub mod details;
-#[doc(hidden)]
 pub mod disturbance;
 pub mod eligibility;
 mod legacy;

@@ -10,6 +10,7 @@ use crate::capacity::registry::{MachineClass, Size};
 use crate::orders::details::{Details, file_of_format_18};
 use crate::orders::nc_program::{self, NcProgram};
 use crate::orders::options::{HourlySlot, OrderOptions};
+use crate::supplies::Supplies;
 use millpool_messages::msg;
 use std::collections::BTreeSet;
 use std::fmt;
@@ -71,6 +72,8 @@ pub struct Order {
     /// The catalogue ids of `material` when the order arrived, most specific first; none before format 16.
     /// Entries that start with a control character say what the plants supply; keep them as they are.
     pub material_ids: Vec<String>,
+    /// What its price includes besides machining.
+    pub supplies: Supplies,
     /// Outer size of the raw workpiece.
     pub size: Size,
     /// Mass of the raw workpiece, g.
@@ -190,7 +193,7 @@ impl Order {
 
     /// The newest feature that it needs, and the part of it that does.
     pub(crate) fn required_feature(&self, now: i64) -> Option<(Feature, &'static str)> {
-        if self.supplies().any() {
+        if self.supplies.any() {
             return Some((Feature::Supplies, "order.supplies"));
         }
         let files = || self.details.iter().flat_map(|details| &details.drawings);

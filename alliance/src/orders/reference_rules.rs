@@ -12,13 +12,11 @@ use std::sync::Arc;
 
 impl State {
     /// The first lots of all buyers' bookings with this reference, by id.
-    #[doc(hidden)]
     pub fn bookings_by_reference<'a>(&'a self, reference: &'a str) -> impl Iterator<Item = &'a Arc<Booking>> {
         self.indexed_under(reference).filter(move |lot| lot.order.reference.trim() == reference.trim())
     }
 
     /// The same for the purchase number of an order.
-    #[doc(hidden)]
     pub fn bookings_by_purchase<'a>(&'a self, order: &'a Order) -> impl Iterator<Item = &'a Arc<Booking>> {
         let number = order.purchase_number();
         let by_number = self.indexed_under(number).filter(|lot| lot.order.is_same_purchase(order));
@@ -29,7 +27,6 @@ impl State {
     }
 
     /// The number of a booking's purchase. A reference that other parts have too is the number, even if it ends in this part.
-    #[doc(hidden)]
     pub fn purchase_number<'a>(&self, lot: &'a Booking) -> &'a str {
         let reference = lot.order.reference.trim();
         let number = lot.order.purchase_number();
@@ -50,7 +47,6 @@ impl State {
     }
 
     /// Refuses an order whose reference and line its buyer has booked.
-    #[doc(hidden)]
     pub fn check_unique_reference(&self, buyer: &PrincipalId, wanted: &OrderLine) -> Result<(), Refusal> {
         let OrderLine { reference, line, .. } = wanted;
         let first = self.bookings_by_reference(reference).find(|lot| {

@@ -26,7 +26,6 @@ impl State {
     }
 
     /// The open lots with an operation that has no place, by id.
-    #[doc(hidden)]
     pub fn unplaced_lots(&self) -> Vec<BookingId> {
         self.orders.unplaced.keys().copied().collect()
     }
@@ -42,7 +41,6 @@ impl State {
     }
 
     /// A buyer's bookings before an id, the newest first.
-    #[doc(hidden)]
     pub fn bookings_before(
         &self,
         buyer: &PrincipalId,

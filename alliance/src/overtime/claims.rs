@@ -25,7 +25,6 @@ pub(super) fn no_rescue() -> Refusal {
     conflict(msg!("overtime-no-rescue", "this overtime saves no promise within the policy's limit"))
 }
 
-#[doc(hidden)]
 impl State {
     /// The calls of a lot's booking.
     pub fn overtime_of(&self, lot: BookingId) -> &[Call] {

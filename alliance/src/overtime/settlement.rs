@@ -182,7 +182,6 @@ impl State {
     }
 
     /// The accepted premium that stays in the price when an amendment replaces a booking's lots with these.
-    #[doc(hidden)]
     pub fn kept_overtime_fen(&self, lots: &[Arc<Booking>]) -> i64 {
         let calls = lots.first().into_iter().flat_map(|first| self.overtime_of(first.id));
         let stays = |call: &&Call| call.firm_at < self.now || lots.iter().any(|lot| uses(lot, call));

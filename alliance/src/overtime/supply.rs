@@ -28,7 +28,6 @@ fn sold(period: Period, used: Window) -> Period {
     Period { window: Window::new(start, end), ..period }
 }
 
-#[doc(hidden)]
 impl State {
     /// Whether any machine offers overtime.
     pub fn has_overtime(&self) -> bool {

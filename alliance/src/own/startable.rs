@@ -20,7 +20,6 @@ struct Queued {
 impl State {
     /// The operations that are ready, and are either next on their idle machine or would end before the next one starts. `own` is
     /// the plan of the machine's owner.
-    #[doc(hidden)]
     pub fn startable(&self, station: &Station, own: Option<&OwnPlan<'_>>) -> Vec<(BookingId, u32)> {
         let mut queue: Vec<Queued> = station.line.iter().filter_map(|work| self.queued(work)).collect();
         if let Some((own, line)) = own.zip(self.own_line(station)) {

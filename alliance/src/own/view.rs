@@ -90,13 +90,11 @@ impl OrderView<'_> {
 
 impl State {
     /// The schedules of the members that plan own work.
-    #[doc(hidden)]
     pub fn own_plans(&self) -> &Table<MemberId, Arc<Plan>> {
         &self.own.plans
     }
 
     /// A member's own work. O(steps), so keep the result.
-    #[doc(hidden)]
     pub fn own_plan(&self, member: &MemberId) -> Option<OwnPlan<'_>> {
         let (book, plan) = (self.own.books.get(member)?, self.own.plans.get(member)?);
         Some(OwnPlan {
@@ -109,7 +107,6 @@ impl State {
     }
 
     /// The open own tasks on a machine, by start; None if its plant plans no own work.
-    #[doc(hidden)]
     pub fn own_line(&self, station: &Station) -> Option<&Arc<[Held]>> {
         if self.own.books.is_empty() {
             return None;
@@ -118,19 +115,16 @@ impl State {
     }
 
     /// The earliest `cut` for [`held_time`]: own work that starts later is not frozen while a quote is valid.
-    #[doc(hidden)]
     pub fn own_cut(&self) -> i64 {
         div_up(self.now + self.policy.freeze_s + self.policy.quote_valid_s + 1, CUT_STEP_S) * CUT_STEP_S
     }
 
     /// The time on a machine that new pool work should leave to own work.
-    #[doc(hidden)]
     pub fn own_time(&self, station: &Station) -> Windows {
         self.own_line(station).map(|line| held_time(line, station, self.own_cut())).unwrap_or_default()
     }
 
     /// A machine's planned hours. Without own work, only its lent time is known.
-    #[doc(hidden)]
     pub fn machine_load(&self, station: &Station, period: Window) -> Load {
         let working = self.owner_of_station(station).and_then(|member| {
             let m = self.own.books.get(member)?.machine_index(station.id())?;

@@ -95,7 +95,6 @@ impl Enquiry {
 
 impl Order {
     /// The plant's answer that it books.
-    #[doc(hidden)]
     pub fn booked_answer(&self) -> Option<&BookedAnswer> {
         self.options.as_ref()?.answer.as_ref()
     }

@@ -88,7 +88,6 @@ impl Part {
 
 impl Order {
     /// Its part's number and revision.
-    #[doc(hidden)]
     pub fn part_name(&self) -> (&str, &str) {
         self.details
             .as_ref()
@@ -114,7 +113,6 @@ impl Order {
     }
 
     /// The plants that it prefers.
-    #[doc(hidden)]
     pub fn preferred_plants(&self) -> &[PlantId] {
         self.options.as_ref().map_or(&[][..], |options| &options.preferred_plants[..])
     }

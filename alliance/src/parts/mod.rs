@@ -12,7 +12,7 @@ mod rules;
 mod tables;
 pub mod terms;
 
-pub use commands::{NewEnquiry, PartCommand, PartName, PlantAnswer};
+pub use commands::{NewEnquiry, PartCommand, PartName, PlantAnswer, StatedTerms};
 pub use enquiry::{AskedPlant, Enquiry, EnquiryStage, PLANTS_MAX};
 pub use library::{MadeLot, Part, part_key};
 pub use rules::{LEAD_DAYS_MAX, WholeAnswer, nearby_quantities};

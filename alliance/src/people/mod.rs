@@ -7,7 +7,6 @@ mod rights;
 mod rules;
 pub(crate) mod tables;
 
-#[doc(hidden)]
 pub use access::{
     AccessChange, AccessImage, ApiToken, CompanyStatus, Fate, Holder, Identity, Issuer, Link, Membership,
     OpenWork, Profile, SecondStep, Totp,

@@ -46,7 +46,6 @@ impl Duties {
 
 /// Duties, and where they apply. The default is an administrator of the whole company.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Rights {
     /// The duties.
     pub duties: Duties,

@@ -4,7 +4,6 @@ use crate::base::features::Feature;
 use crate::base::refusal::{Refusal, text};
 use crate::base::window::LATEST;
 use crate::command::{Caller, Changes, Command, Entry, Outcome, Reply};
-use crate::documents::Extension;
 use crate::fulfilment::Fulfil;
 use crate::ledger::Actor;
 use crate::orders::retention::BOOKINGS_OVER_MAX;
@@ -88,7 +87,7 @@ impl State {
     /// Their order is part of the storage formats, because it decides the order of audit records and which refusal is given.
     /// Bookings numbered above `known` are new.
     fn run_passes(&mut self, entry: &Entry, known: u64) -> Result<(), Refusal> {
-        let command = entry.command.without_overtime();
+        let command = entry.command.base();
         // 1. Let pool work wait for running own steps, return slots to their time, and reprice jobs on machines whose rates
         // changed. Later passes use the new places and rates.
         self.finish_running_own_steps(&entry.command);
@@ -169,7 +168,9 @@ impl State {
             Command::RaiseFormat { to } => self.raise_format(to),
             Command::AttachAgent { plant, agent, outbox } => self.attach_agent(plant, agent, outbox),
             Command::NoteSilence { plant, since } => self.note_silence(plant, since),
-            Command::Report { plant, outbox, events } => self.report(&plant, &outbox, &events, &[]),
+            Command::Report { plant, outbox, events, sources } => {
+                self.report(&plant, &outbox, &events, &sources)
+            }
             Command::OpenSession { booking, operation } => self.open_session(caller, &booking, operation),
             Command::CloseSession { session, because } => self.close_session(caller, &session, &because),
             Command::Operate(asked) => self.operate(caller, &asked),
@@ -181,24 +182,19 @@ impl State {
             Command::Join { ticket, token } => self.join(&ticket, token),
             Command::SetWebhooks(names) => self.set_webhooks(&names),
             Command::AdvanceCursor(cursor) => self.advance_cursor(&cursor),
-            Command::PutDocument(document) => match document.extension() {
-                Some(Extension::OwnEdit(edit)) => self.edit_own_work(caller, edit),
-                Some(Extension::PutHolidays(command)) => self.put_holidays(caller, command),
-                Some(Extension::PutVatProfile(command)) => self.put_vat_profile(caller, command),
-                Some(Extension::ExtendSlot(request)) => self.extend_slot(caller, request),
-                Some(Extension::FairAct(act)) => self.act_fairly(caller, act).map(|()| Reply::Stored),
-                Some(Extension::PolicyChange(change)) => self.change_policy(change),
-                Some(Extension::LendOvertime(lent)) => self.lend_overtime(caller, lent),
-                Some(Extension::ClaimOvertime(change)) => self.apply_plan_change(caller, change),
-                Some(Extension::PutPrices(prices)) => self.put_prices(caller, prices),
-                Some(Extension::SavePlant(form)) => self.save_plant(caller, form),
-                Some(Extension::CountedReport(report)) => self.report_counted(report),
-                Some(Extension::Priced(priced)) => self.state_price(caller, priced),
-                Some(Extension::EnquiryMessage(message)) => self.send_enquiry_message(caller, message),
-                Some(Extension::MarkRead(read)) => self.mark_read(caller, read),
-                Some(Extension::PutBidPrices(prices)) => self.put_bid_prices(prices),
-                _ => self.put_document(document),
-            },
+            Command::PutDocument(document) => self.put_document(document),
+            Command::OwnEdit(edit) => self.edit_own_work(caller, &edit),
+            Command::PutHolidays(command) => self.put_holidays(caller, &command),
+            Command::PutVatProfile(command) => self.put_vat_profile(caller, &command),
+            Command::ExtendSlot(request) => self.extend_slot(caller, &request),
+            Command::PolicyChange(change) => self.change_policy(&change),
+            Command::LendOvertime(lent) => self.lend_overtime(caller, &lent),
+            Command::ChangePlan(change) => self.apply_plan_change(caller, &change),
+            Command::PutPrices(prices) => self.put_prices(caller, &prices),
+            Command::SavePlant(form) => self.save_plant(caller, &form),
+            Command::EnquiryMessage(message) => self.send_enquiry_message(caller, &message),
+            Command::MarkRead(read) => self.mark_read(caller, &read),
+            Command::PutBidPrices(prices) => self.put_bid_prices(&prices),
             Command::Access(change) => self.change_access(*change),
             Command::RecordDemand(report) => self.record_demand(*report),
             Command::Warn(bookings) => self.warn(&bookings),
@@ -210,10 +206,7 @@ impl State {
         self.require(Feature::Fulfilment, "fulfilment")?;
 
         match command {
-            Fulfil::Act(act, layout) => match self.as_fair_act(&act) {
-                Some(act) => self.act_fairly(caller, &act)?,
-                None => self.act(caller, &act, &layout, None)?,
-            },
+            Fulfil::Act(act, layout) => self.act(caller, &act, &layout)?,
             Fulfil::PutCompany(company) => self.put_company(caller, company)?,
             Fulfil::Report(report) => self.report_dated(caller, report)?,
             Fulfil::Unplaced(unplaced) => self.note_unplaced(&unplaced)?,

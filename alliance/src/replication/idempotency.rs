@@ -34,7 +34,7 @@ pub struct AnswerKey {
 }
 
 /// The first answer to a request.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Answer {
     /// Hash of what was asked.
     pub fingerprint: u64,

@@ -42,6 +42,7 @@ impl State {
             self.begin_ledger();
         }
         self.repair_own_plans();
+        self.migrate_feishu_channels();
         self.keep();
         self
     }

@@ -34,6 +34,9 @@ impl State {
         if to.adds(Feature::OwnAssumedProgress, from) {
             self.repair_own_plans();
         }
+        if to.adds(Feature::FeishuKind, from) {
+            self.migrate_feishu_channels();
+        }
 
         Ok(Reply::Done)
     }

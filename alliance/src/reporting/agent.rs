@@ -7,17 +7,12 @@ use crate::base::refusal::{Reason, Refusal};
 use crate::command::{Event, Happening, Reply};
 use crate::shopfloor::agent::Agent;
 use crate::shopfloor::progress::EVENTS_MAX;
-use crate::shopfloor::reports::{CountSource, CountedReport};
+use crate::shopfloor::reports::CountSource;
 use crate::state::State;
 use millpool_messages::msg;
 use std::collections::BTreeMap;
 
 impl State {
-    pub(crate) fn report_counted(&mut self, report: &CountedReport) -> Result<Reply, Refusal> {
-        self.require(Feature::CountSources, "count_source")?;
-        self.report(&report.plant, &report.outbox, &report.events, &report.sources)
-    }
-
     /// Takes the events of an outbox in order, and skips those that were applied before.
     pub(crate) fn report(
         &mut self,
@@ -26,6 +21,9 @@ impl State {
         events: &[Event],
         sources: &[CountSource],
     ) -> Result<Reply, Refusal> {
+        if !sources.is_empty() {
+            self.require(Feature::CountSources, "count_source")?;
+        }
         let mut agent = self.attached_agent(plant, outbox)?;
         self.check_event_features(events)?;
 
@@ -48,7 +46,7 @@ impl State {
 
             match outcome {
                 Ok(()) => running.extend(event.what.in_hand().map(|operation| (operation, event.at))),
-                Err(refusal) => refused.push((event.seq, refusal.message)),
+                Err(refusal) => refused.push((event.seq, refusal.message.to_string())),
             }
         }
 

@@ -11,17 +11,15 @@ use crate::state::{BookingRule, State};
 
 impl Order {
     /// Whether its material comes from the same place as that of `old`, with the same supplies.
-    #[doc(hidden)]
     pub fn has_material_of(&self, old: &Order) -> bool {
         let source = |order: &Order| {
             let options = order.options.as_deref()?;
             Some((options.material_supply?, options.material_plant.clone()))
         };
-        self.supplies() == old.supplies() && source(self) == source(old)
+        self.supplies == old.supplies && source(self) == source(old)
     }
 
     /// Whether it is the same part as `old`, with no more pieces and no longer times.
-    #[doc(hidden)]
     pub fn is_within(&self, old: &Order) -> bool {
         let is_no_longer = |(new, was): (&Operation, &Operation)| {
             new.class == was.class
@@ -54,7 +52,6 @@ fn has_seats_of(new: &Lot, old: &Booking) -> bool {
 
 impl State {
     /// Whether a layout keeps a booking's lots where they are, each with no more work than before.
-    #[doc(hidden)]
     pub fn stays_in_place(&self, was: Whole<'_>, order: &Order, layout: &Layout) -> bool {
         let stays = |new: &Lot, old: &Booking| {
             (1..=old.order.quantity).contains(&new.quantity)

@@ -8,7 +8,6 @@
 //! Between an edit and the next settling, an occupation whose changeover the edit may have changed is
 //! **unsettled**: it ends where it starts. So settling costs what has changed, not what stands.
 
-use crate::base::digest::hash_of;
 use crate::base::family::Family;
 use crate::base::id::{BookingId, MachineId};
 use crate::base::injected::{Bug, planted};
@@ -19,7 +18,6 @@ use crate::capacity::registry::Machine;
 use crate::orders::order::Operation;
 use crate::orders::pieces::Pieces;
 use millpool_messages::{Message, msg};
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 /// Occupations for which the copy of a line has room.
@@ -95,18 +93,6 @@ pub struct Occupation {
     pub phase: Phase,
 }
 
-/// Each by itself, so that the processor works on several of a long line at once.
-impl Hash for Occupation {
-    fn hash<H: Hasher>(&self, line: &mut H) {
-        let Occupation { start, end, family, purpose, changeover_s, work_s, splittable, phase, pieces } =
-            self;
-        line.write_u64(hash_of(&(start, end, family, purpose, changeover_s, work_s, splittable, phase)));
-        if let Some(pieces) = pieces {
-            pieces.hash(line);
-        }
-    }
-}
-
 impl Occupation {
     /// The planned occupation of `quantity` pieces of an operation on `machine`; its end is not known before
     /// [`Station::recompute`].
@@ -169,7 +155,7 @@ pub struct Down {
 }
 
 /// A machine in the plan.
-#[derive(Debug, PartialEq, Eq, Hash)]
+#[derive(Debug, PartialEq, Eq)]
 pub struct Station {
     /// The machine.
     pub machine: Arc<Machine>,
@@ -227,7 +213,7 @@ pub struct Broken {
     /// Index in the line.
     pub index: usize,
     /// In words.
-    pub how: String,
+    pub how: Message,
 }
 
 /// What [`Station::recompute`] found and did.
@@ -421,7 +407,6 @@ impl Station {
     }
 
     /// The blocked times in which it loses its setup. Use this instead of the field `own_work`.
-    #[doc(hidden)]
     pub fn teardowns(&self) -> &Windows {
         &self.own_work
     }
@@ -431,7 +416,6 @@ impl Station {
     }
 
     /// Whether work during `window` would lose its setup.
-    #[doc(hidden)]
     pub fn spans_teardown(&self, window: Window) -> bool {
         self.teardowns().ending_after(window.start).first().is_some_and(|next| next.start < window.end)
     }
@@ -439,12 +423,6 @@ impl Station {
     /// Whether work during `window` would lose its setup to blocked time.
     pub fn spans_own_work(&self, window: Window) -> bool {
         self.spans_teardown(window)
-    }
-
-    /// The previous name of [`Station::recompute`].
-    #[doc(hidden)]
-    pub fn settle(&mut self) -> Recomputed {
-        self.recompute()
     }
 
     /// Derives changeovers and ends of what is unsettled, and drops tooling that nothing needs. O(n) over
@@ -474,28 +452,25 @@ impl Station {
                                 "placement-not-whole-minute",
                                 "start {start} is not a whole minute",
                                 start
-                            )
-                            .into_sentence(),
+                            ),
                         });
                     }
                     _ if start < taken_until && !planted(Bug::OverlapUnchecked) => {
                         broken.push(Broken {
                             index: at,
-                            how: msg!("placement-machine-taken", "the machine is taken").into_sentence(),
+                            how: msg!("placement-machine-taken", "the machine is taken"),
                         });
                     }
                     None => {
                         broken.push(Broken {
                             index: at,
-                            how: msg!("placement-machine-closed", "the machine is not open long enough")
-                                .into_sentence(),
+                            how: msg!("placement-machine-closed", "the machine is not open long enough"),
                         });
                     }
                     Some((end, _)) if end > begun_next => {
                         broken.push(Broken {
                             index: at,
-                            how: msg!("placement-other-work-began", "other work has begun in its time")
-                                .into_sentence(),
+                            how: msg!("placement-other-work-began", "other work has begun in its time"),
                         });
                     }
                     Some((end, changeover_s)) => {
@@ -605,7 +580,3 @@ impl Station {
         (open, booked)
     }
 }
-
-/// The previous name of [`Recomputed`].
-#[doc(hidden)]
-pub use Recomputed as Settled;

@@ -9,7 +9,6 @@ use crate::state::State;
 impl State {
     /// When a lot is complete at the earliest, if its overdue operations start now. None while an
     /// operation has no place.
-    #[doc(hidden)]
     pub fn earliest_completion(&self, lot: &Booking) -> Option<i64> {
         let mut ready_at = ceil_tick(self.now);
         let mut previous: Option<&Place> = None;

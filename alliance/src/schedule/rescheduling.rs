@@ -161,6 +161,7 @@ impl State {
             machine,
             operation,
             reason,
+            cause: typed_reason.as_ref().and_then(DisturbanceCause::of_message),
             typed_reason,
         });
     }

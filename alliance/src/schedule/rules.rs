@@ -491,7 +491,7 @@ impl State {
                     "placement-on-machine",
                     "{machine}: {how}",
                     machine,
-                    how = Message::of_sentence(&first.how)
+                    how = first.how
                 )));
             }
             touched.extend(self.sync(&machine, settled.changed));

@@ -22,7 +22,6 @@ impl State {
     }
 
     /// A copy with these schedules in place of its own, for forecasts. Its bookings keep their places.
-    #[doc(hidden)]
     pub fn with_stations(&self, stations: Vec<Arc<Station>>) -> State {
         let mut state = self.clone();
         for station in stations {

@@ -10,7 +10,6 @@ use crate::state::State;
 impl State {
     /// Whether running work follows counts and the clock, and queues slip and close up. That needs the fulfilment rules, which
     /// tell where the pieces are.
-    #[doc(hidden)]
     #[cfg_attr(feature = "planted", track_caller)]
     pub fn tracks_floor(&self) -> bool {
         self.has(Feature::FloorTracking) && self.policy.fulfilment.is_some()

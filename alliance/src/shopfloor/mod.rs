@@ -8,7 +8,6 @@ pub(crate) mod pace;
 pub mod program;
 pub mod progress;
 pub mod remote;
-#[doc(hidden)]
 pub mod reports;
 pub(crate) mod scrap;
 pub(crate) mod tables;

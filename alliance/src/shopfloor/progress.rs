@@ -13,7 +13,7 @@ use crate::schedule::line::{Down, MachineState, Occupation, Phase, Station, Use}
 use crate::schedule::rescheduling::Cause;
 use crate::shopfloor::agent::Agent;
 use crate::state::State;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -32,6 +32,11 @@ pub const ENERGY_MAX_WH: u64 = 1_000_000_000_000;
 pub const REASON_LENGTH_MAX: usize = 200;
 
 impl State {
+    /// Whether a reported reason has the id of a cause that only the rules may give, some of which free the plant of blame.
+    fn passes_for_own_cause(&self, reported: &Message) -> bool {
+        DisturbanceCause::of_message(reported).is_some() && self.has(Feature::ReportedCauses)
+    }
+
     pub(crate) fn attach_agent(
         &mut self,
         plant: PlantId,
@@ -160,7 +165,8 @@ impl State {
                 self.record_scrap(booking, *operation, *pieces_scrapped, &cause)
             }
             Happening::Down { reason, typed_reason, expected_until, .. } => {
-                let reason = stored_text::restored(&told(reason), typed_reason.as_ref());
+                let typed = typed_reason.as_ref().filter(|typed| !self.passes_for_own_cause(typed));
+                let reason = stored_text::restored(&told(reason), typed);
                 self.record_breakdown(*expected_until, &cause(DisturbanceKind::Breakdown, reason));
                 Ok(())
             }

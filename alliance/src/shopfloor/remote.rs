@@ -19,7 +19,6 @@ use crate::base::refusal::{Reason, Refusal, text, within};
 use crate::command::Caller;
 use crate::shopfloor::program::{PROGRAM_BYTES_MAX, Sha256, file_name};
 use millpool_messages::{Message, msg};
-use std::hash::{Hash, Hasher};
 
 /// Most sessions of one booking that are known, open or not; no more are opened.
 pub const SESSIONS_MAX: usize = 64;
@@ -144,7 +143,7 @@ impl Verb {
 }
 
 /// The right to operate a machine for a while, and what was done with it. Times in seconds since the Unix epoch.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Session {
     /// Its number; the fencing epoch.
     pub id: SessionId,
@@ -214,18 +213,6 @@ impl RemoteCommand {
         }
         command.taken_back.iter_mut().for_each(|taken_back| taken_back.typed_words = None);
         command
-    }
-}
-
-/// What was added later adds nothing to the hash where it is not set, so that versions agree.
-impl Hash for RemoteCommand {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        let Self { verb, by, asked_at, valid_s, program, sha256, bytes, consent_s, outcome, taken_back } =
-            self;
-        (verb, by, asked_at, valid_s, program, outcome).hash(state);
-        if (sha256, bytes, consent_s, taken_back) != (&None, &0, &0, &None) {
-            (sha256, bytes, consent_s, taken_back).hash(state);
-        }
     }
 }
 

@@ -7,7 +7,6 @@ mod step_times;
 
 use crate::base::declare::tables;
 use crate::base::id::{BookingId, MachineId, MemberId, PlantId};
-use crate::command::Event;
 use crate::orders::booking::DisturbanceKind;
 use std::sync::Arc;
 
@@ -23,19 +22,6 @@ pub enum CountSource {
     Entered,
     /// The planned quantity.
     Assumed,
-}
-
-/// An agent's events, with the sources of their counts.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct CountedReport {
-    /// The plant.
-    pub plant: PlantId,
-    /// The outbox that numbers the events.
-    pub outbox: String,
-    /// The events.
-    pub events: Vec<Event>,
-    /// One for each event.
-    pub sources: Vec<CountSource>,
 }
 
 /// The source of the count with which an operation last finished.

@@ -189,7 +189,3 @@ impl AddAssign<&UsageTotals> for UsageTotals {
         }
     }
 }
-
-/// The previous name of [`UsageTotals`].
-#[doc(hidden)]
-pub use UsageTotals as Tally;

@@ -18,7 +18,6 @@ use crate::capacity::registry::Policy;
 use crate::schedule::line::MachineState;
 use crate::shopfloor::totals::{DAY_S, Grain, Spent, UsageTotals};
 use std::collections::BTreeMap;
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 /// Of more pieces than so many times what was ordered nobody is believed.
@@ -73,17 +72,6 @@ pub struct UsageTracker {
     pub lately: Arc<[Stretch]>,
 }
 
-/// What was added later adds nothing to the hash where it is not set, so that versions agree.
-impl Hash for UsageTracker {
-    fn hash<H: Hasher>(&self, hasher: &mut H) {
-        let UsageTracker { machine, since, until, in_hand, lent, lately } = self;
-        (machine, since, until, in_hand, lent).hash(hasher);
-        if !lately.is_empty() {
-            lately.hash(hasher);
-        }
-    }
-}
-
 impl UsageTracker {
     /// Since when it is known to the second what the machine did.
     fn remembers_from(&self) -> i64 {
@@ -125,10 +113,6 @@ impl UsageTracker {
         stretches
     }
 }
-
-/// The previous name of [`UsageTracker`].
-#[doc(hidden)]
-pub use UsageTracker as Account;
 
 /// Stretches by time as they are remembered: such as go on as one, and no more than there is room for.
 fn remembered(mut lately: Vec<Stretch>) -> Arc<[Stretch]> {

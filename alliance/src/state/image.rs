@@ -8,7 +8,6 @@ use crate::capacity::catalogue::Catalogue;
 use crate::capacity::offer::Offer;
 use crate::capacity::registry::{Member, Plant, Policy, Principal};
 use crate::documents::Document;
-use crate::documents::Extension;
 use crate::fulfilment::FulfilmentImage;
 use crate::learning::LearningImage;
 use crate::ledger::{Ledger, LedgerImage};
@@ -93,7 +92,7 @@ pub struct Image {
     pub cursors: Vec<Cursor>,
     /// Promises that were reported as at risk.
     pub warnings: Vec<Warning>,
-    /// Import mappings and order lists, and then the tables of format 18 and later, as documents of the kind `Extension`.
+    /// Import mappings, order lists, quotations and purchases.
     pub documents: Vec<Arc<Document>>,
     /// Travellers and companies' settings.
     pub fulfilment: FulfilmentImage,
@@ -103,11 +102,36 @@ pub struct Image {
     pub access: people::AccessImage,
     /// Learned times and histories.
     pub learning: LearningImage,
-}
-
-/// A subject's tables of format 18 or later, if they have rows.
-fn unless_empty<T: Default + PartialEq>(tables: T) -> Option<T> {
-    (tables != T::default()).then_some(tables)
+    /// Members' own work.
+    pub own: own::OwnImage,
+    /// Holidays.
+    pub holidays: capacity::holidays::HolidayImage,
+    /// Members' VAT.
+    pub vat: crate::ledger::vat::VatImage,
+    /// The other work in hourly slots.
+    pub slots: fulfilment::slot::SlotImage,
+    /// Outcome records.
+    pub outcomes: fulfilment::OutcomeImage,
+    /// Overtime.
+    pub overtime: crate::overtime::OvertimeImage,
+    /// What reserves have learned.
+    pub risks: learning::risks::RiskImage,
+    /// Price lists, and the supplies of lots.
+    pub supplies: crate::supplies::SupplyImage,
+    /// Draft plants and unread messages.
+    pub reminders: fulfilment::reminders::ReminderImage,
+    /// Agreements.
+    pub agreements: orders::agreement::AgreementImage,
+    /// Companies' events.
+    pub feeds: fulfilment::feed::FeedImage,
+    /// The sources of counts, and recent refusals.
+    pub reports: shopfloor::reports::ReportImage,
+    /// Price indications.
+    pub indications: learning::indication::IndicationImage,
+    /// Lead times, messages and last prices.
+    pub enquiry_terms: parts::terms::AnswerImage,
+    /// Bid prices.
+    pub bids: learning::bid_prices::BidPriceImage,
 }
 
 impl State {
@@ -130,102 +154,63 @@ impl State {
             fulfilment: self.fulfilment.image(),
             parts: self.parts.image(),
             learning: self.learning.image(),
+            own: self.own.image(),
+            holidays: self.holidays.image(),
+            vat: self.vat.image(),
+            slots: self.slots.image(),
+            outcomes: self.outcomes.image(),
+            overtime: self.overtime.image(),
+            risks: self.risks.image(),
+            supplies: self.supplies.image(),
+            reminders: self.reminders.image(),
+            agreements: self.agreements.image(),
+            feeds: self.feeds.image(),
+            reports: self.reports.image(),
+            indications: self.indications.image(),
+            enquiry_terms: self.answers.image(),
+            bids: self.bids.image(),
             ..Image::default()
         };
+
         let image = self.capacity.save(image);
         let image = self.orders.save(image);
         let image = self.schedule.save(image);
         let image = self.shopfloor.save(image);
         let image = self.people.save(image);
-        let mut image = self.documents.save(image);
-        let own = Some(self.own.image()).filter(|own| *own != Default::default());
-        image.documents.extend(own.map(|own| Arc::new(Document::carrying(Extension::OwnTables(own)))));
-        let later = [
-            unless_empty(self.holidays.image()).map(Extension::HolidayTables),
-            unless_empty(self.vat.image()).map(Extension::VatTables),
-            unless_empty(self.slots.image()).map(Extension::SlotTables),
-            unless_empty(self.outcomes.image()).map(Extension::OutcomeTables),
-            unless_empty(self.overtime.image()).map(Extension::OvertimeTables),
-            unless_empty(self.risks.image()).map(Extension::RiskTables),
-            unless_empty(self.supplies.image()).map(Extension::SupplyTables),
-            unless_empty(self.reminders.image()).map(Extension::ReminderTables),
-            unless_empty(self.agreements.image()).map(Extension::AgreementTables),
-            unless_empty(self.feeds.image()).map(Extension::FeedTables),
-            unless_empty(self.reports.image()).map(Extension::ReportTables),
-            unless_empty(self.indications.image()).map(Extension::IndicationTables),
-            unless_empty(self.answers.image()).map(Extension::AnswerTables),
-            unless_empty(self.bids.image()).map(Extension::BidPriceTables),
-        ];
-        image
-            .documents
-            .extend(later.into_iter().flatten().map(|tables| Arc::new(Document::carrying(tables))));
+        let image = self.documents.save(image);
         let image = self.notifications.save(image);
         self.idempotency.save(image)
     }
 
     /// The state that an image was taken of.
     pub fn from_image(mut image: Image) -> State {
-        let (mut holidays, mut vat, mut slots, mut outcomes, mut overtime, mut risks) = Default::default();
-        let (mut supplies, mut reminders) = Default::default();
-        let mut agreements = Default::default();
-        let mut feeds = Default::default();
-        let mut indications = Default::default();
-        let mut answers = Default::default();
-        let mut reports = Default::default();
-        let mut bids = Default::default();
-        for extension in image.documents.iter().filter_map(|document| document.extension()) {
-            match extension {
-                Extension::HolidayTables(tables) => holidays = tables.clone(),
-                Extension::VatTables(tables) => vat = tables.clone(),
-                Extension::SlotTables(tables) => slots = tables.clone(),
-                Extension::OutcomeTables(tables) => outcomes = tables.clone(),
-                Extension::OvertimeTables(tables) => overtime = tables.clone(),
-                Extension::RiskTables(tables) => risks = tables.clone(),
-                Extension::SupplyTables(tables) => supplies = tables.clone(),
-                Extension::ReminderTables(tables) => reminders = tables.clone(),
-                Extension::AgreementTables(tables) => agreements = tables.clone(),
-                Extension::FeedTables(tables) => feeds = tables.clone(),
-                Extension::ReportTables(tables) => reports = tables.clone(),
-                Extension::IndicationTables(tables) => indications = tables.clone(),
-                Extension::AnswerTables(tables) => answers = tables.clone(),
-                Extension::BidPriceTables(tables) => bids = tables.clone(),
-                _ => {}
-            }
-        }
-        let mut own = own::OwnImage::default();
-        image.documents.retain(|document| {
-            if let Some(Extension::OwnTables(tables)) = document.extension() {
-                own.clone_from(tables);
-            }
-            document.extension().is_none()
-        });
         let mut state = State {
-            own: own::Tables::load(&mut own),
+            own: own::Tables::load(&mut image.own),
             capacity: capacity::tables::Tables::load(&mut image),
-            holidays: capacity::holidays::Tables::load(&mut holidays),
-            vat: crate::ledger::vat::Tables::load(&mut vat),
-            slots: fulfilment::slot::Tables::load(&mut slots),
+            holidays: capacity::holidays::Tables::load(&mut image.holidays),
+            vat: crate::ledger::vat::Tables::load(&mut image.vat),
+            slots: fulfilment::slot::Tables::load(&mut image.slots),
             orders: orders::tables::Tables::load(&mut image),
-            agreements: orders::agreement::Tables::load(&mut agreements),
+            agreements: orders::agreement::Tables::load(&mut image.agreements),
             schedule: schedule::tables::Tables::load(&mut image),
             shopfloor: shopfloor::tables::Tables::load(&mut image),
-            reports: shopfloor::reports::Tables::load(&mut reports),
+            reports: shopfloor::reports::Tables::load(&mut image.reports),
             people: people::tables::Tables::load(&mut image),
             documents: documents::Tables::load(&mut image),
             notifications: notifications::Tables::load(&mut image),
             idempotency: idempotency::Tables::load(&mut image),
             access: people::access::Tables::load(&mut image.access),
             fulfilment: fulfilment::Tables::load(&mut image.fulfilment),
-            outcomes: fulfilment::OutcomeTables::load(&mut outcomes),
-            overtime: crate::overtime::Tables::load(&mut overtime),
-            indications: learning::indication::Tables::load(&mut indications),
-            bids: learning::bid_prices::Tables::load(&mut bids),
-            risks: learning::risks::Tables::load(&mut risks),
-            supplies: crate::supplies::Tables::load(&mut supplies),
-            reminders: fulfilment::reminders::Tables::load(&mut reminders),
-            feeds: fulfilment::feed::Tables::load(&mut feeds),
+            outcomes: fulfilment::OutcomeTables::load(&mut image.outcomes),
+            overtime: crate::overtime::Tables::load(&mut image.overtime),
+            indications: learning::indication::Tables::load(&mut image.indications),
+            bids: learning::bid_prices::Tables::load(&mut image.bids),
+            risks: learning::risks::Tables::load(&mut image.risks),
+            supplies: crate::supplies::Tables::load(&mut image.supplies),
+            reminders: fulfilment::reminders::Tables::load(&mut image.reminders),
+            feeds: fulfilment::feed::Tables::load(&mut image.feeds),
             parts: parts::Tables::load(&mut image.parts),
-            answers: parts::terms::Tables::load(&mut answers),
+            answers: parts::terms::Tables::load(&mut image.enquiry_terms),
             learning: learning::Tables::load(&mut image.learning),
             ledger: Ledger::from_image(image.ledger),
             format: image.format,

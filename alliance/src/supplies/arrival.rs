@@ -8,11 +8,10 @@ use crate::orders::booking::Booking;
 use crate::orders::order::Order;
 use crate::state::{Regime, State};
 
-#[doc(hidden)]
 impl State {
     /// Whether an order's promise is for its arrival. `lot` is one of its lots, once it is placed.
     pub fn promises_arrival(&self, order: &Order, lot: Option<BookingId>) -> bool {
-        order.supplies().delivery
+        order.supplies.delivery
             && match lot.map(|id| self.regime(id)) {
                 Some(Regime::Current) => true,
                 Some(Regime::FairOnly) => false,

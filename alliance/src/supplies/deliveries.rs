@@ -52,13 +52,11 @@ impl State {
     }
 
     /// Whether a booking pays for a shared delivery, or has joined one.
-    #[doc(hidden)]
     pub fn shares_delivery(&self, id: BookingId) -> bool {
         self.agreement(id).is_some_and(|it| !it.deliveries.is_empty() || !it.delivered_with.is_empty())
     }
 
     /// By how much sharing has lowered a lot's promised price. Negative if it also pays for a delivery that it has left.
-    #[doc(hidden)]
     pub fn delivery_saving_fen(&self, lot: &Booking) -> i64 {
         if lot.is_remake || !self.shares_delivery(lot.id) {
             return 0;
@@ -81,7 +79,6 @@ impl State {
     }
 
     /// The booking that pays the minimum of a lot's shared delivery.
-    #[doc(hidden)]
     pub fn delivery_payer(&self, lot: &Booking) -> Option<BookingId> {
         self.delivery_of(lot).map(|found| found.payer)
     }

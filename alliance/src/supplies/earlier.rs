@@ -12,14 +12,13 @@ use std::sync::Arc;
 impl Order {
     /// Whether the plant supplies the same blanks for both.
     pub(crate) fn has_blanks_of(&self, other: &Order) -> bool {
-        let blanks = |order: &Order| (order.supplies().material, order.size, order.mass_g);
+        let blanks = |order: &Order| (order.supplies.material, order.size, order.mass_g);
         self.material == other.material && blanks(self) == blanks(other)
     }
 }
 
 impl State {
     /// A copy for planning `order` as the replacement of a booking's lots, or as its remake.
-    #[doc(hidden)]
     pub fn continuing(&self, booking: BookingId, order: &Order, is_remake: bool) -> State {
         let mut state = self.clone();
         state.supplies.earlier = self.continued(booking, order, is_remake);
@@ -41,7 +40,6 @@ impl State {
     }
 
     /// A copy for planning further pieces beside a booking's lots. They take over only its fixed prices.
-    #[doc(hidden)]
     pub fn adding_to(&self, booking: BookingId, order: &Order) -> State {
         let mut state = self.clone();
         state.supplies.earlier = self.with_carried_prices(booking, order, None);
@@ -86,7 +84,7 @@ impl State {
     fn earlier(&self, booking: BookingId, order: &Order, is_remake: bool) -> Option<Arc<Earlier>> {
         let lots = self.lots(&booking.whole());
         let whole = Whole::of(&lots).filter(|whole| order.quantity <= whole.quantity())?;
-        if !order.supplies().any() {
+        if !order.supplies.any() {
             return None;
         }
 

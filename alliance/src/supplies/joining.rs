@@ -48,7 +48,6 @@ fn set_delivery(priced: &mut PricedSupplies, quantity: i64, delivery_fen: i64) {
 
 impl State {
     /// Whether an order's price can depend on the other orders of its purchase.
-    #[doc(hidden)]
     pub fn may_share_delivery(&self, order: &Order, lot: Option<BookingId>) -> bool {
         self.promises_arrival(order, lot) && !order.reference.trim().is_empty()
     }
@@ -58,7 +57,7 @@ impl State {
         let lots = self.lots(&id);
         if let Placed::AsBefore(was) = placed {
             let is_same = has_same_destination(&was.order, &lots[0].order) && was.promise.by == by;
-            if is_same || !was.order.supplies().delivery || lots.iter().any(|lot| self.ask_has_left(lot.id)) {
+            if is_same || !was.order.supplies.delivery || lots.iter().any(|lot| self.ask_has_left(lot.id)) {
                 return;
             }
         }
@@ -132,7 +131,7 @@ impl State {
     /// Limits a cancelled payer to its promised delivery price. A stand-in earns the rest with an order that it still delivers.
     fn pass_on_excess(&mut self, payer: BookingId) {
         let lots = self.lots(&payer);
-        if !lots.iter().all(|lot| lot.status == Status::Cancelled && lot.order.supplies().delivery) {
+        if !lots.iter().all(|lot| lot.status == Status::Cancelled && lot.order.supplies.delivery) {
             return;
         }
 

@@ -56,7 +56,6 @@ fn resolve(
 
 impl State {
     /// A plant's price list, if it has stored one.
-    #[doc(hidden)]
     pub fn price_list(&self, plant: &PlantId) -> Option<&PriceList> {
         self.supplies.lists.get(plant).map(|prices| &prices.list)
     }
@@ -124,7 +123,7 @@ impl State {
 
     /// Refuses supplies that the policy or the order's other options rule out.
     pub(crate) fn check_supplies(&self, order: &Order) -> Result<(), Refusal> {
-        let (chosen, options) = (order.supplies(), order.options.as_deref());
+        let (chosen, options) = (order.supplies, order.options.as_deref());
         let (field, accepted) = match () {
             () if !chosen.any() => return Ok(()),
             () if !self.ask_has_fair_policy() => (

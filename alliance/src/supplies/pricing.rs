@@ -13,13 +13,12 @@ use std::sync::Arc;
 
 impl State {
     /// What an order's supplies cost on these machines, one for each operation, by today's lists.
-    #[doc(hidden)]
     pub fn supplies_on<'a>(
         &self,
         order: &Order,
         machines: impl Iterator<Item = &'a MachineId>,
     ) -> PricedSupplies {
-        if !order.supplies().any() {
+        if !order.supplies.any() {
             return PricedSupplies::default();
         }
         let listed = |(k, id)| self.listed_supplies(order, k, &self.station(id).ok()?.machine.plant);
@@ -27,7 +26,6 @@ impl State {
     }
 
     /// The supplies' part of a lot's promised price.
-    #[doc(hidden)]
     pub fn promised_supplies(&self, lot: &Booking) -> PricedSupplies {
         // A preview's lots are not stored, or replace those that are.
         let is_stored = self.bookings().get(&lot.id).is_some_and(|known| known.amended_at == lot.amended_at);
@@ -45,7 +43,6 @@ impl State {
     }
 
     /// What an operation's present plant earns for its supplies.
-    #[doc(hidden)]
     pub fn agreed_supplies(&self, lot: &Booking, k: usize) -> PricedSupplies {
         self.supplied_operation(lot.id, k)
             .map(|agreed| agreed.priced.for_pieces(lot.order.quantity))
@@ -78,7 +75,6 @@ impl State {
     }
 
     /// What an operation's supplies would cost at a plant; None if the plant does not provide them.
-    #[doc(hidden)]
     pub fn supplies_fen_at(&self, lot: &Booking, k: usize, plant: &PlantId) -> Option<i64> {
         match self.supplied_operation(lot.id, k) {
             None => Some(0),
@@ -108,7 +104,6 @@ impl State {
     }
 
     /// When an order's first operation can start at a plant that orders the material at `from`.
-    #[doc(hidden)]
     pub fn supplied_from(&self, order: &Order, plant: &PlantId, from: i64) -> i64 {
         if let Some(at) = self.ordered_blanks_at(order, plant) {
             return at;
@@ -120,7 +115,6 @@ impl State {
     }
 
     /// The same for a booked lot, whose own plant has ordered it already.
-    #[doc(hidden)]
     pub fn lot_supplied_from(&self, lot: &Booking, plant: &PlantId, from: i64) -> i64 {
         match self.supplies.lots.get(&lot.id).filter(|_| self.material_supplier(lot) == Some(plant)) {
             Some(row) => row.material_at.max(from),
@@ -137,7 +131,7 @@ impl State {
         placement: &[(MachineId, i64)],
     ) -> Result<(), Refusal> {
         self.promise_fixed_prices(lot, order, placement);
-        if !order.supplies().any() {
+        if !order.supplies.any() {
             self.supplies.purge(&lot);
             return Ok(());
         }
@@ -145,7 +139,7 @@ impl State {
         for (k, (machine, start)) in placement.iter().enumerate() {
             let plant = self.station(machine)?.machine.plant.clone();
             let is_early =
-                k == 0 && order.supplies().material && *start < self.supplied_from(order, &plant, quoted_at);
+                k == 0 && order.supplies.material && *start < self.supplied_from(order, &plant, quoted_at);
             let priced = self.listed_supplies(order, k, &plant).filter(|_| !is_early).ok_or_else(|| {
                 conflict(msg!(
                     "placement-unsupplied",

@@ -59,12 +59,11 @@ impl State {
     }
 
     /// The material and delivery that an order wants, and a plant has no price for.
-    #[doc(hidden)]
     pub fn unlisted_supplies(&self, order: &Order, plant: &PlantId) -> Supplies {
         Supplies {
-            material: order.supplies().material && self.material_rate(order, plant).is_none(),
+            material: order.supplies.material && self.material_rate(order, plant).is_none(),
             outside_steps: false,
-            delivery: order.supplies().delivery && self.delivery_rate(order, plant).is_none(),
+            delivery: order.supplies.delivery && self.delivery_rate(order, plant).is_none(),
         }
     }
 
@@ -136,7 +135,6 @@ impl State {
     }
 
     /// What a plant's list asks for the supplies of operation `k`; None if it lacks one of them.
-    #[doc(hidden)]
     pub fn listed_supplies(&self, order: &Order, k: usize, plant: &PlantId) -> Option<PricedSupplies> {
         let needed = order.supplies_of(&[k as u32]);
         let [before, after] = order.priced_steps(k).map(|step| match step {
@@ -155,13 +153,12 @@ impl State {
     }
 
     /// The refusal when none of the `plants` that can do operation `k` lists its supplies.
-    #[doc(hidden)]
     pub fn unsupplied(&self, order: &Order, k: usize, mut plants: BTreeSet<&PlantId>) -> Refusal {
         let refuse = |field: &str, message| Refusal {
             field: field.into(),
             ..Refusal::new(Reason::InvalidField, message)
         };
-        if k == 0 && order.supplies().material {
+        if k == 0 && order.supplies.material {
             plants
                 .retain(|plant| self.material_rate(order, plant).and_then(|rate| rate.fen(order)).is_some());
             if plants.is_empty() {

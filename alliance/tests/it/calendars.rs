@@ -2,7 +2,6 @@
 
 use crate::scenes::build::*;
 use millpool_alliance::calendar::{Calendar, CalendarDay, parse_day};
-use millpool_alliance::documents::Extension;
 use millpool_alliance::holidays::{Holidays, PutHolidays};
 use millpool_alliance::import::{Import, Imported, Row};
 use millpool_alliance::offer::{Offer, Shift};
@@ -347,8 +346,8 @@ fn put_holidays(
     };
     let holidays = Holidays { days: calendar.days, ..alliance.state.holidays_of(None) };
     let zones = alliance.state.all_zone_offsets(alliance.now).unwrap();
-    let command = Extension::PutHolidays(PutHolidays { holidays, zones, accept_disturbance }.into());
-    match alliance.try_do(caller, Command::carrying(command)).map_err(|refusal| refusal.reason)? {
+    let command = Command::PutHolidays(PutHolidays { holidays, zones, accept_disturbance }.into());
+    match alliance.try_do(caller, command).map_err(|refusal| refusal.reason)? {
         Reply::Planned(planned) => Ok(planned.disturbed.len()),
         other => panic!("{other:?}"),
     }

@@ -205,7 +205,10 @@ fn an_edit_cannot_invalidate_a_machine_or_booked_work() {
         (repoint.clone(), "m1 would no longer take 6061-T6 for b000001"),
     ] {
         let refusal = alliance.refused(operator(), command);
-        assert!(refusal.reason == Reason::WouldDisturb && refusal.message.contains(why), "{refusal}");
+        assert!(
+            refusal.reason == Reason::WouldDisturb && refusal.message.english().contains(why),
+            "{refusal}"
+        );
         assert_eq!(alliance.state.catalogue().revision, 0);
         assert_eq!(alliance.station("m1").machine.material_ids, names(&["aluminium"]));
     }
@@ -252,7 +255,7 @@ fn format_15_matches_exact_text_until_the_format_rises_or_the_state_is_restored(
         put(Catalogue::standard().clone()),
         book(with_ids, terms(millpool_alliance::order::Objective::Fastest), &[("m1", EIGHT)], 0),
     ] {
-        assert!(alliance.refused(operator(), command).message.contains("storage format 16"));
+        assert!(alliance.refused(operator(), command).message.english().contains("storage format 16"));
     }
     assert!(takes(&alliance.state.clone().restored("old", MONDAY, "test"), "6061"));
     alliance.ok(operator(), Command::RaiseFormat { to: Format::V16 });

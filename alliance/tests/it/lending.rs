@@ -248,7 +248,10 @@ fn parts_may_travel_longer_as_long_as_they_are_there_in_time() {
             false => {
                 let refusal = alliance.refused(operator(), put);
                 assert_eq!(refusal.reason, Reason::WouldDisturb);
-                assert!(refusal.message.contains(&format!("operation 1 of {id} starts at")), "{refusal}");
+                assert!(
+                    refusal.message.english().contains(&format!("operation 1 of {id} starts at")),
+                    "{refusal}"
+                );
             }
         }
     }

@@ -104,7 +104,7 @@ fn a_move_that_breaks_a_promise_or_the_freeze_undoes_the_booking() {
         arrange(alliance, new(pieces(60)), &[(60, "m1", EIGHT)], vec![moved])
     };
     let refusal = rush(&mut alliance, NINE + MINUTE).unwrap_err();
-    assert!(!refusal.message.contains(&other.to_string()), "{refusal}");
+    assert!(!refusal.message.english().contains(&other.to_string()), "{refusal}");
     let mut frozen = Alliance::mills(&["m1"]);
     frozen.try_book_on(Order { due: TEN, ..pieces(60) }, Terms::default(), &[("m1", EIGHT)], 0).unwrap();
     frozen.tick(EIGHT - HOUR);
@@ -154,7 +154,7 @@ fn work_that_has_begun_can_only_grow_or_change_its_dates() {
     let id = alliance.book(pieces(60), &[("m1", EIGHT)]);
     at(&mut alliance, EIGHT, "m1", started(&id, 0));
     let replaced = arrange(&mut alliance, amend(id, pieces(30), false), &[(30, "m2", TEN)], vec![]);
-    assert!(replaced.unwrap_err().message.contains("has started"));
+    assert!(replaced.unwrap_err().message.english().contains("has started"));
     assert!(
         arrange(
             &mut alliance,
@@ -220,8 +220,8 @@ fn format_15_refuses_what_it_cannot_store() {
         op(Operation { splittable: true, between_pieces: true, ..operation(Mill, "a", 60) }),
     ] {
         let refusal = alliance.try_book(order, &[("m1", EIGHT)]).unwrap_err();
-        assert!(refusal.message.contains("needs storage format 16"), "{refusal}");
+        assert!(refusal.message.english().contains("needs storage format 16"), "{refusal}");
     }
     let refusal = arrange(&mut alliance, new(plain), &[(1, "m1", EIGHT)], vec![]).unwrap_err();
-    assert!(refusal.message.contains("needs storage format 16"), "{refusal}");
+    assert!(refusal.message.english().contains("needs storage format 16"), "{refusal}");
 }

@@ -2,7 +2,6 @@
 
 use millpool_alliance::calendar::{Calendar, CalendarDay};
 use millpool_alliance::command::Command;
-use millpool_alliance::documents::Extension;
 use millpool_alliance::holidays::{Holidays, PutHolidays};
 use millpool_alliance::planning::Planning;
 use millpool_alliance::sample::*;
@@ -19,7 +18,7 @@ fn put_holidays(alliance: &mut Alliance, buyer: Option<PrincipalId>, days: &[i64
     let holidays = Holidays { days: days_off(days), ..alliance.state.holidays_of(buyer.as_ref()) };
     let zones = alliance.state.all_zone_offsets(alliance.now).expect("known zones");
     let command = PutHolidays { holidays, zones, accept_disturbance: false };
-    alliance.ok(operator(), Command::carrying(Extension::PutHolidays(command.into())));
+    alliance.ok(operator(), Command::PutHolidays(command.into()));
 }
 
 pub fn close_plant(alliance: &mut Alliance, id: &str, days: &[i64]) {

@@ -28,7 +28,7 @@ fn own(alliance: &Alliance) -> OwnPlan<'_> {
 }
 
 fn commit(alliance: &mut Alliance, edit: Edit) -> Result<(), Refusal> {
-    alliance.try_do(Caller { role: Role::Member, ..buyer("ya") }, Command::of_own_edit(edit)).map(drop)
+    alliance.try_do(Caller { role: Role::Member, ..buyer("ya") }, Command::OwnEdit(edit.into())).map(drop)
 }
 
 fn apply(alliance: &mut Alliance, change: OwnChange) -> Result<(), Refusal> {

@@ -12,7 +12,6 @@ use crate::scenes::in_format;
 use millpool_alliance::calendar::CalendarDay;
 use millpool_alliance::command::{Caller, Command};
 use millpool_alliance::details::Details;
-use millpool_alliance::documents::Extension;
 use millpool_alliance::format::Format;
 use millpool_alliance::fulfilment::{PolicyChange, PolicyExtension, Position, Rules};
 use millpool_alliance::holidays::{Holidays, PutHolidays};
@@ -33,8 +32,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The formats whose rules can no longer change.
-const RELEASED: [Format; 7] =
-    [UNTOLD, Format::V14, Format::V15, Format::V16, Format::V17, Format::V18, Format::V19];
+const RELEASED: [Format; 8] =
+    [UNTOLD, Format::V14, Format::V15, Format::V16, Format::V17, Format::V18, Format::V19, Format::V20];
 const BEFORE_16: &[Format] = RELEASED.split_at(3).0;
 const SINCE_16: &[Format] = RELEASED.split_at(3).1;
 const SINCE_17: &[Format] = RELEASED.split_at(4).1;
@@ -126,7 +125,7 @@ fn the_named_limits_of_released_formats_never_change() {
         }
         rules { HOLD_MAX_S = DAY, MOVES_MAX = 4000 }
         state { OUTBOXES_MAX = 8 }
-        tally {
+        totals {
             SHIFT_S = 8 * HOUR, SHIFTS_KEEP_S = 35 * DAY, DAYS_KEEP_S = 400 * DAY, SHIFT_MIN_S = HOUR, COUNT_MAX = 1 << 53,
         }
         window { TICK_S = MINUTE, STAYS_S = 15 * MINUTE, LATEST = 253_402_300_799 }
@@ -298,7 +297,7 @@ fn the_constants_of_format_18_never_change() {
         "schedule/assumptions.rs" {
             QUANTILES_BP = [5000, 6915, 8413, 9452, 9772, 9938, 9993], NONE = Correction(1000),
         }
-        "supplies/choice.rs" { MARKERS = ["\u{1}material", "\u{1}outside-steps", "\u{1}delivery"] }
+        "replication/encoding/types.rs" { MARKERS = ["\u{1}material", "\u{1}outside-steps", "\u{1}delivery"] }
         "supplies/lists.rs" {
             RATES_MAX = 200, UNIT_MAX_FEN = 10_000_000, MINIMUM_MAX_FEN = 100_000_000, LEAD_MAX_DAYS = 90,
         }
@@ -449,10 +448,9 @@ fn check_as<T: Clone>(
                 let entry = alliance.entry(caller.clone(), command(value));
                 let refusal = state.attempt(alliance.revision + 1, &entry).err();
                 // A value that only a later format allows is refused by that format's gate.
-                let gates = Format::ALL.iter().filter_map(|later| state.require_format(*later, "").err());
                 let invalid = refusal.filter(|r| {
                     (r.reason == Reason::InvalidField && r.field.contains(field))
-                        || gates.clone().any(|gate| r.message.ends_with(gate.message.trim_start()))
+                        || r.message.id() == "format-too-old"
                 });
                 assert_eq!(
                     invalid.is_some(),
@@ -676,7 +674,7 @@ fn released_formats_accept_the_same_overtime() {
     check::<PolicyChange>(
         SINCE_18,
         change,
-        |change| Command::carrying(Extension::PolicyChange(change.into())),
+        |change| Command::PolicyChange(change.into()),
         &[("overtime_limit_fen", 0, 10_000_000, |c, n| c.extension.overtime_limit_fen = n as u32)],
     );
 
@@ -697,7 +695,7 @@ fn released_formats_accept_the_same_vat_rates_and_holidays() {
     check::<PutVatProfile>(
         SINCE_18,
         PutVatProfile { profile, vat_bp: 1300, from: None },
-        |put| Command::carrying(Extension::PutVatProfile(put.into())),
+        |put| Command::PutVatProfile(put.into()),
         &[("vat_bp", 0, 10_000, |p, n| p.vat_bp = n as u32)],
     );
 
@@ -705,7 +703,7 @@ fn released_formats_accept_the_same_vat_rates_and_holidays() {
         let holidays = Holidays { days: vec![day], ..state.holidays_of(None) };
         let zones = state.all_zone_offsets(MONDAY).unwrap();
         let put = PutHolidays { holidays, zones, accept_disturbance: false };
-        Command::carrying(Extension::PutHolidays(put.into()))
+        Command::PutHolidays(put.into())
     };
     check::<CalendarDay>(
         SINCE_18,
@@ -724,7 +722,7 @@ fn released_formats_accept_the_same_price_lists() {
     let rate = SupplyRate { name: "steel".into(), fen_per_kg: 800, ..Default::default() };
     let put = |list| {
         let prices = PlantPrices { plant: PlantId::trusted("ya-1"), list };
-        Command::carrying(Extension::PutPrices(prices.into()))
+        Command::PutPrices(prices.into())
     };
     check::<PriceList>(
         SINCE_18,
@@ -748,7 +746,7 @@ fn check_own<T: Clone>(formats: &[Format], valid: T, change: impl Fn(T) -> OwnCh
     let state = Alliance::mills(&["m1"]).state;
     let command = |value| {
         let edit = state.own_edit(&MemberId::trusted("ya"), change(value)).unwrap();
-        Command::carrying(Extension::OwnEdit(edit.into()))
+        Command::OwnEdit(edit.into())
     };
     check_as(&Caller { role: Role::Member, ..buyer("ya") }, formats, valid, command, bounds);
 }

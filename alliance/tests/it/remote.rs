@@ -93,11 +93,11 @@ fn a_session_is_opened_by_the_buyer_inside_the_window_alone() {
 
     let later = alliance.book_mill("a", 60, "m2", EIGHT + 5 * HOUR);
     let early = open(&mut alliance, later).unwrap_err();
-    assert!(early.message.contains("the window of operation 0"), "{early}");
+    assert!(early.message.english().contains("the window of operation 0"), "{early}");
     let held =
         alliance.hold(order(vec![operation(MachineClass::Mill, "a", 5)]), &[("m2", EIGHT + HOUR)], 7200);
     alliance.tick(EIGHT + HOUR);
-    assert!(open(&mut alliance, held).unwrap_err().message.contains("not confirmed"));
+    assert!(open(&mut alliance, held).unwrap_err().message.english().contains("not confirmed"));
 }
 
 #[test]
@@ -114,13 +114,15 @@ fn whoever_has_work_in_hand_operates_it_until_it_is_over() {
     alliance.tick(EIGHT + HOUR);
     let open_next = Command::OpenSession { booking: next.id, operation: 0 };
     let refusal = alliance.refused(buyer("bi"), open_next.clone());
-    assert!(refusal.message.contains("other work is in progress on m1"), "{refusal}");
+    assert!(refusal.message.english().contains("other work is in progress on m1"), "{refusal}");
     assert!(session(&alliance, session_of_first).is_open());
     // The next one begins, and nobody has told that the first has ended: it is not operated any more.
     alliance.happens("m1", started(&next.id, 0));
     assert!(why_closed(&alliance, session_of_first).contains("other work has begun"));
     let Reply::Remote(session_of_next, _) = alliance.ok(buyer("bi"), open_next.clone()) else { panic!() };
-    assert!(open(&mut alliance, first).unwrap_err().message.contains("other work is in progress on m1"));
+    assert!(
+        open(&mut alliance, first).unwrap_err().message.english().contains("other work is in progress on m1")
+    );
     assert!(session(&alliance, session_of_next).is_open());
     // Its own buyer may always open another.
     alliance.ok(buyer("bi"), open_next);
@@ -247,6 +249,7 @@ fn a_session_ends_with_its_ground() {
         alliance
             .refused(buyer("bo"), asked(id, Verb::Pause))
             .message
+            .english()
             .contains("the booking's window is over")
     );
     // The operation, done; a longer one takes the session along.
@@ -397,7 +400,13 @@ fn a_machine_is_operated_in_the_hours_that_it_is_lent() {
     assert_eq!(alliance.happened("m1", EIGHT + 6 * HOUR, started(&booking, 0)), None);
     let id = open(&mut alliance, booking).unwrap();
     alliance.ok(buyer("bo"), asked(id, Verb::Pause));
-    assert!(alliance.refused(buyer("bo"), asked(id, Verb::Resume)).message.contains("not lent at this time"));
+    assert!(
+        alliance
+            .refused(buyer("bo"), asked(id, Verb::Resume))
+            .message
+            .english()
+            .contains("not lent at this time")
+    );
     alliance.tick(EIGHT + DAY);
     alliance.ok(buyer("bo"), asked(id, Verb::Resume));
 }

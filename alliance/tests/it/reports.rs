@@ -206,7 +206,12 @@ fn what_is_delivered_late_together_disturbs_nobody() {
         event(4, NINE, finished(&first, 0)),
         event(5, NINE, started(&second, 0)),
     ];
-    let report = Command::Report { plant: PlantId::trusted("ya-1"), outbox: "outbox-ya-1".into(), events };
+    let report = Command::Report {
+        plant: PlantId::trusted("ya-1"),
+        outbox: "outbox-ya-1".into(),
+        events,
+        sources: Vec::new(),
+    };
     assert_eq!(alliance.ok(operator(), report), Reply::Applied(5, vec![]));
     assert_eq!(times(&alliance, &first), (EIGHT, NINE));
     assert_eq!(alliance.place(&second, 0), Some(("m1".into(), NINE, TEN)));
@@ -221,8 +226,12 @@ fn an_outage_that_is_over_when_it_is_told_moves_no_work() {
     alliance.happens("m1", Happening::Up);
     alliance.now = EIGHT - 30 * MINUTE;
     let event = |seq, at, what| Event { seq, at, machine: machine_id("m1"), what };
-    let report =
-        |events| Command::Report { plant: PlantId::trusted("ya-1"), outbox: "outbox-ya-1".into(), events };
+    let report = |events| Command::Report {
+        plant: PlantId::trusted("ya-1"),
+        outbox: "outbox-ya-1".into(),
+        events,
+        sources: Vec::new(),
+    };
     let outage = [event(2, EIGHT - 90 * MINUTE, down(0)), event(3, EIGHT - 80 * MINUTE, Happening::Up)];
     assert_eq!(alliance.ok(operator(), report(outage.into())), Reply::Applied(3, vec![]));
     assert_eq!(alliance.station("m1").down, None);
@@ -447,6 +456,7 @@ fn events_are_applied_once_and_in_order() {
             .iter()
             .map(|&seq| Event { seq, at: EIGHT, machine: machine_id("m1"), what: down(TEN) })
             .collect(),
+        sources: Vec::new(),
     };
     assert_eq!(alliance.ok(operator(), report(&[1])), Reply::Applied(1, vec![]));
     assert_eq!(alliance.station("m1").down, None, "the first was applied before");
@@ -468,8 +478,12 @@ fn an_outbox_that_was_replaced_is_refused() {
     };
     assert_eq!(alliance.ok(operator(), attach("outbox-ya-1")), Reply::Applied(1, vec![]), "it resumes");
     assert_eq!(alliance.ok(operator(), attach("new")), Reply::Applied(0, vec![]));
-    let old =
-        Command::Report { plant: PlantId::trusted("ya-1"), outbox: "outbox-ya-1".into(), events: vec![] };
+    let old = Command::Report {
+        plant: PlantId::trusted("ya-1"),
+        outbox: "outbox-ya-1".into(),
+        events: vec![],
+        sources: Vec::new(),
+    };
     assert_eq!(alliance.refused(operator(), old).reason, Reason::AgentAlreadyConnected);
 }
 
@@ -485,6 +499,7 @@ fn an_outbox_that_comes_back_goes_on_where_it_was() {
         plant: PlantId::trusted("ya-1"),
         outbox: outbox.into(),
         events: vec![Event { seq, at: EIGHT, machine: machine_id("m1"), what }],
+        sources: Vec::new(),
     };
     alliance.now = EIGHT;
     alliance.ok(operator(), attach("first"));

@@ -49,7 +49,7 @@ fn a_machine_that_lacks_one_requirement_is_refused_by_its_name() {
         let mut alliance = Alliance::with(vec![machine]);
         let refusal = alliance.try_book(order, &[(&id, EIGHT)]).expect_err("refused");
         assert_eq!(refusal.reason, Reason::PlacementConflict);
-        assert!(refusal.message.contains(name), "{refusal}");
+        assert!(refusal.message.english().contains(name), "{refusal}");
     }
 }
 
@@ -367,7 +367,7 @@ fn a_hold_that_a_disturbance_has_made_late_is_not_confirmed_until_it_stands_in_t
     assert_eq!(alliance.booking(&held).lateness_s(), Some(2 * HOUR));
     let late = alliance.refused(buyer("bo"), confirm.clone());
     assert_eq!((late.reason, &late.message), (Reason::WrongStatus, &without_place.message));
-    assert!(late.message.contains("being rescheduled"), "{late}");
+    assert!(late.message.english().contains("being rescheduled"), "{late}");
     alliance.plan(PlanKind::Repair, vec![move_to(&held.to_string(), 0, "m2", EIGHT)]).expect("in time");
     alliance.ok(buyer("bo"), confirm);
 }
@@ -434,7 +434,7 @@ fn what_is_due_may_have_begun_and_takes_an_operator_to_cancel() {
     alliance.now = NINE + MINUTE;
     let refusal = alliance.refused(buyer("bo"), cancel(due));
     assert_eq!(refusal.reason, Reason::WrongStatus);
-    assert!(refusal.message.contains("only an operator can cancel"), "{}", refusal.message);
+    assert!(refusal.message.english().contains("only an operator can cancel"), "{}", refusal.message);
     alliance.ok(operator(), cancel(due));
     alliance.ok(buyer("bo"), cancel(not_to_be_made));
     assert_eq!(alliance.refused(buyer("bo"), cancel(never_told_of)).reason, Reason::WrongStatus);
@@ -525,7 +525,7 @@ fn what_was_made_of_work_in_hand_stays_on_record_when_an_operator_cancels_it() {
         panic!("{:?}", booking.steps[0]);
     };
     assert_eq!((started_at, finished_at, pieces_good), (EIGHT, EIGHT + 45 * MINUTE, 2));
-    let days = alliance.state.tallies_of(&machine_id("m1"), tally::Grain::Day, 0, i64::MAX);
+    let days = alliance.state.tallies_of(&machine_id("m1"), totals::Grain::Day, 0, i64::MAX);
     assert_eq!((days[&MONDAY].tally.pieces_good, days[&MONDAY].tally.busy_s()), (2, 45 * MINUTE));
     alliance.book_mill("a", 60, "m1", TEN);
 }

@@ -287,7 +287,7 @@ fn what_a_plant_that_begins_anew_does_not_tell_stays_unknown() {
     alliance.now = NOON + HOUR;
     let event = Event { seq: 1, at: NOON, machine: machine_id("m1"), what: Happening::State(Idle) };
     let (plant, outbox) = (PlantId::trusted("ya-1"), "another".to_owned());
-    alliance.ok(operator(), Command::Report { plant, outbox, events: vec![event] });
+    alliance.ok(operator(), Command::Report { plant, outbox, events: vec![event], sources: Vec::new() });
     assert_eq!(minutes(&alliance), [(Unknown, 180), (Idle, 60), (Producing, 60)]);
 }
 
@@ -300,7 +300,7 @@ fn what_a_spare_did_not_tell_stays_unknown() {
     let event = Event { seq: 1, at: EIGHT, machine: machine_id("m1"), what: Happening::State(Producing) };
     let (plant, outbox) = (PlantId::trusted("ya-1"), "spare".to_owned());
     alliance.now = EIGHT;
-    alliance.ok(operator(), Command::Report { plant, outbox, events: vec![event] });
+    alliance.ok(operator(), Command::Report { plant, outbox, events: vec![event], sources: Vec::new() });
     alliance.tick(NOON);
     silent(&mut alliance, Some(NINE));
     alliance.ok(operator(), attach("outbox-ya-1"));
@@ -483,7 +483,7 @@ fn what_is_told_after_days_changes_what_is_remembered_and_no_more() {
     }
     let (then, now) = (EIGHT + HOUR, alliance.now);
     assert_eq!(alliance.happened("m1", then, started(&booking, 0)), None);
-    assert_eq!(whole(&alliance).busy_s(), account::LATE_MAX_S, "no longer ago than that");
+    assert_eq!(whole(&alliance).busy_s(), usage::LATE_MAX_S, "no longer ago than that");
     let known = alliance.state.accounts().get(&machine_id("m1")).expect("counted").lately.len();
     assert!((48..50).contains(&known), "{known}");
     assert_eq!(alliance.now, now);
@@ -509,7 +509,7 @@ fn a_machine_that_changes_all_the_time_is_remembered_as_far_as_there_is_room() {
     let (mut alliance, all_day) = mill_with_work();
     let early = alliance.book_mill("a", 60, "m1", EIGHT + 12 * HOUR);
     at(&mut alliance, EIGHT, started(&all_day, 0));
-    let changes = account::STRETCHES_MAX as i64 + 60;
+    let changes = usage::STRETCHES_MAX as i64 + 60;
     for change in 1..=changes {
         is(&mut alliance, EIGHT + change * 30, if change % 2 == 0 { Producing } else { Idle });
     }
@@ -520,7 +520,7 @@ fn a_machine_that_changes_all_the_time_is_remembered_as_far_as_there_is_room() {
     }
     assert_eq!(whole(&alliance).busy_s(), changes * 30, "what is told of before that takes nothing away");
     let account = alliance.state.accounts().get(&machine_id("m1")).expect("counted");
-    assert_eq!(account.lately.len(), account::STRETCHES_MAX);
+    assert_eq!(account.lately.len(), usage::STRETCHES_MAX);
 }
 
 /// A hundred pieces are ordered, and the third one breaks the tool, and with it what was good.

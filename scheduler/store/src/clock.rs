@@ -42,7 +42,6 @@ impl Clock {
     }
 
     /// Whether it runs faster than the wall clock.
-    #[doc(hidden)]
     pub fn is_fast(&self) -> bool {
         self.scale > 1
     }

@@ -27,8 +27,8 @@ impl StateMachine for Replica {
         revision: Revision,
         entry: &[u8],
     ) -> Result<Applied<Self::Reply, Self::Event>, ApplyError> {
-        let (entry, actor) =
-            wire::command::decode_by(entry, self.1).map_err(|refusal| ApplyError(refusal.message))?;
+        let (entry, actor) = wire::command::decode_by(entry, self.1)
+            .map_err(|refusal| ApplyError(refusal.message.to_string()))?;
         let outcome = self.0.apply_by(revision, &entry, actor);
         // Events are kept for watchers, and must not keep sealed records in memory.
         let event = Arc::new(Changes { sealed: Vec::new(), ..outcome.changes.clone() });
@@ -41,7 +41,7 @@ impl StateMachine for Replica {
 
     fn decode(&self, bytes: &[u8]) -> Result<Self, DecodeError> {
         let image = wire::snapshot::decode(bytes, self.1);
-        let mut image = image.map_err(|refusal| DecodeError(refusal.message))?;
+        let mut image = image.map_err(|refusal| DecodeError(refusal.message.to_string()))?;
         if planted(Bug::AnswersForgotten) {
             image.answers.clear();
         }

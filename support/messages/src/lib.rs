@@ -24,7 +24,6 @@ pub use convert::{List, ToArg};
 pub use message::{Arg, Message};
 pub use printable::printable;
 
-#[doc(hidden)]
 pub use convert::capture;
 
 /// Builds a [`Message`] from an id, an English format string and named arguments.

@@ -8,7 +8,6 @@ use std::fmt;
 /// The value of an argument. In JSON it is a number, a string, an array or an object.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(untagged)]
-#[non_exhaustive]
 pub enum Arg {
     /// A count, or a quantity in the API's unit: seconds, fen, grams.
     Number(i64),
@@ -50,14 +49,12 @@ impl Message {
     }
 
     /// Marks a refusal as a question: the same request passes once it is confirmed.
-    #[doc(hidden)]
     #[must_use]
     pub fn confirmable(self) -> Self {
         self.with("confirmable", Arg::Number(1))
     }
 
     /// Whether it has that mark.
-    #[doc(hidden)]
     pub fn is_confirmable(&self) -> bool {
         self.args.get("confirmable").is_some()
     }

@@ -13,7 +13,6 @@ use crate::base::refusal::{Reason, Refusal, text, within};
 use crate::capacity::registry::MachineClass;
 use millpool_messages::{List, Message, msg};
 use std::collections::{BTreeMap, BTreeSet};
-use std::hash::{Hash, Hasher};
 
 /// Most items of each kind.
 pub const ITEMS_MAX: usize = 2000;
@@ -59,13 +58,6 @@ impl From<Vec<Item>> for Section {
             }
         }
         Section { items, by_key }
-    }
-}
-
-// `Reply` derives `Hash`.
-impl Hash for Section {
-    fn hash<H: Hasher>(&self, hasher: &mut H) {
-        self.items.hash(hasher);
     }
 }
 
@@ -148,7 +140,7 @@ impl Section {
 }
 
 /// The alliance's catalogue.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Catalogue {
     /// Machine classes.
     pub classes: Section,

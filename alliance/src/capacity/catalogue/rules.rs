@@ -58,7 +58,7 @@ impl State {
         if !order.material_ids.is_empty() {
             self.require(Feature::Catalogue, "order.material_ids")?;
         }
-        within("order.material_ids (count)", order.material_count() as i64, 0, LINEAGE_MAX as i64)
+        within("order.material_ids (count)", order.material_ids.len() as i64, 0, LINEAGE_MAX as i64)
     }
 
     /// Checks the class of a machine that is being registered, and fills in its material ids.

@@ -20,7 +20,6 @@ use std::sync::Arc;
 
 impl State {
     /// The holidays that apply to a buyer, or with None the alliance's.
-    #[doc(hidden)]
     pub fn holidays_of(&self, buyer: Option<&PrincipalId>) -> Holidays {
         let stored = self.stored_holidays(buyer).cloned().unwrap_or_default();
         Holidays { buyer: buyer.cloned(), ..stored }
@@ -33,7 +32,6 @@ impl State {
     }
 
     /// [`State::zone_offsets`] for all plants, with one table for each time zone.
-    #[doc(hidden)]
     pub fn all_zone_offsets(&self, now: i64) -> Result<Vec<ZoneOffsets>, Refusal> {
         let mut periods = BTreeMap::<&str, Vec<Window>>::new();
         for plant in self.plants().values() {

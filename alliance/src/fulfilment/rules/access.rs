@@ -180,12 +180,15 @@ impl State {
     }
 
     /// What a party can do with a subject now.
-    pub fn actions(&self, t: &Traveller, party: &Party, subject: u32) -> Vec<Action> {
-        let Some(subject) = t.subject(subject).filter(|_| party.sees(t, subject)) else { return Vec::new() };
+    pub fn actions(&self, t: &Traveller, party: &Party, id: u32) -> Vec<Action> {
+        let Some(subject) = t.subject(id).filter(|_| party.sees(t, id)) else { return Vec::new() };
+
         let is_open = |action: &Action| {
-            *action != Action::OpenDrawing
-                && self.viewer().allow(action.duties())
-                && self.permit(t, party, *action, subject).is_ok()
+            let verdict = match action.is_exception() {
+                true => self.permit_exception(t, party, *action, (subject, id)),
+                false => self.permit(t, party, *action, subject),
+            };
+            *action != Action::OpenDrawing && self.viewer().allow(action.duties()) && verdict.is_ok()
         };
         Action::ALL.iter().copied().filter(is_open).collect()
     }

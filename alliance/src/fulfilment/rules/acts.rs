@@ -3,6 +3,7 @@
 use super::access::Denial;
 use super::*;
 use crate::base::stored_text::dashed;
+use crate::orders::agreement::not_fixable;
 use crate::orders::arrange::Layout;
 use crate::orders::details::{DRAWING_BYTES_MAX, Drawing, check_drawing_name_in};
 
@@ -19,59 +20,69 @@ impl Act {
         self.check_in(Format::NEWEST)
     }
 
-    fn check_in(&self, format: Format) -> Result<(), Refusal> {
+    pub(super) fn check_in(&self, format: Format) -> Result<(), Refusal> {
         use Action::*;
-        let needs_text = matches!(self.action, DeclineJob | RejectFirstArticle | RejectParts | Object)
-            || self.action == Message && self.files.is_empty();
-        check_words(
-            format,
-            &self.text,
-            needs_text,
-            &self.files,
-            matches!(self.action, AttachInspection | OpenDrawing),
-        )
-    }
-}
+        let needs_text = matches!(
+            self.action,
+            DeclineJob
+                | RejectFirstArticle
+                | RejectParts
+                | Object
+                | ReportLost
+                | Rule
+                | StopJob
+                | ClaimDamages
+        ) || self.action == Message && self.files.is_empty();
+        let needs_file = matches!(self.action, AttachInspection | OpenDrawing);
 
-/// Refuses a step's text and files if they are missing or break a limit.
-pub(super) fn check_words(
-    format: Format,
-    text: &str,
-    needs_text: bool,
-    files: &[Drawing],
-    needs_file: bool,
-) -> Result<(), Refusal> {
-    lines("text", text, needs_text.into(), TEXT_LENGTH_MAX)?;
-    within("files (count)", files.len() as i64, needs_file.into(), FILES_MAX)?;
-    for (index, file) in files.iter().enumerate() {
-        check_drawing_name_in(format, &format!("files[{index}].name"), &file.name)?;
-        within(
-            format_args!("files[{index}].bytes"),
-            file.bytes.try_into().unwrap_or(i64::MAX),
-            1,
-            DRAWING_BYTES_MAX as i64,
-        )?;
+        lines("text", &self.text, needs_text.into(), TEXT_LENGTH_MAX)?;
+        within("files (count)", self.files.len() as i64, needs_file.into(), FILES_MAX)?;
+        for (index, file) in self.files.iter().enumerate() {
+            check_drawing_name_in(format, &format!("files[{index}].name"), &file.name)?;
+            within(
+                format_args!("files[{index}].bytes"),
+                file.bytes.try_into().unwrap_or(i64::MAX),
+                1,
+                DRAWING_BYTES_MAX as i64,
+            )?;
+        }
+        Ok(())
     }
-    Ok(())
 }
 
 /// What a person adds to the timeline with a step.
 pub(super) struct Words<'a> {
-    /// None for a step that the released type lacks.
+    /// None for an exception, which the outcome record names.
     pub(super) action: Option<Action>,
     pub(super) text: &'a str,
     pub(super) files: &'a [Drawing],
 }
 
 impl State {
-    /// Takes a step. Only a counter has a price.
-    pub(crate) fn act(
+    /// Takes a person's step.
+    pub(crate) fn act(&mut self, caller: &Caller, act: &Act, layout: &Layout) -> Result<(), Refusal> {
+        if act.fen_per_piece != 0 {
+            self.require(Feature::FixedPrices, "fen_per_piece")?;
+            if act.action != Action::Counter {
+                return Err(not_fixable(act.fen_per_piece));
+            }
+        }
+
+        match self.as_stop(act) {
+            Some(stop) => self.take_exception(caller, &stop),
+            None if act.action.is_exception() => self.take_exception(caller, act),
+            None if act.names_remedy() => self.reject_for_remedy(caller, act),
+            None => self.take_normal_step(caller, act, layout),
+        }
+    }
+
+    pub(super) fn take_normal_step(
         &mut self,
         caller: &Caller,
         act: &Act,
         layout: &Layout,
-        fen_per_piece: Option<i64>,
     ) -> Result<(), Refusal> {
+        let fen_per_piece = (act.fen_per_piece != 0).then_some(act.fen_per_piece);
         let words = Words { action: Some(act.action), text: &act.text, files: &act.files };
         let permit = |state: &State, t: &Traveller, party: &Party, subject| {
             state.permit(t, party, act.action, subject)
@@ -143,10 +154,7 @@ impl State {
             return None;
         }
 
-        let released = self.actions(t, party, id).into_iter().map(|action| format!("{action:?}"));
-        let all =
-            released.chain(self.fair_actions(t, party, id).into_iter().map(|action| format!("{action:?}")));
-        Some(all.map(|name| dashed(&name)).collect())
+        Some(self.actions(t, party, id).into_iter().map(|action| dashed(&format!("{action:?}"))).collect())
     }
 
     /// Other steps have twice the room of messages, so that chatting cannot block a decline or a rejection.

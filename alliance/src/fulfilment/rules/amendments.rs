@@ -119,12 +119,12 @@ impl State {
 }
 
 pub(super) fn is_same_stock(old: &Order, new: &Order) -> bool {
-    (&old.material, old.size, old.supplies().material) == (&new.material, new.size, new.supplies().material)
+    (&old.material, old.size, old.supplies.material) == (&new.material, new.size, new.supplies.material)
 }
 
 /// Whether a plant's answer to one order also holds for the other.
 fn is_same_job(old: &Order, new: &Order) -> bool {
     is_same_stock(old, new)
-        && (old.quantity, &old.route, old.supplies()) == (new.quantity, &new.route, new.supplies())
-        && (!old.supplies().any() || old.mass_g == new.mass_g)
+        && (old.quantity, &old.route, old.supplies) == (new.quantity, &new.route, new.supplies)
+        && (!old.supplies.any() || old.mass_g == new.mass_g)
 }

@@ -127,6 +127,18 @@ impl State {
         Ok(())
     }
 
+    /// Gives the channels with a Feishu robot's URL their own kind.
+    pub(crate) fn migrate_feishu_channels(&mut self) {
+        let affected = self.companies().values().filter(|it| it.channels.iter().any(Channel::has_feishu_url));
+
+        for mut company in affected.map(|it| Company::clone(it)).collect::<Vec<_>>() {
+            for channel in company.channels.iter_mut().filter(|it| it.has_feishu_url()) {
+                channel.kind = ChannelKind::Feishu;
+            }
+            self.fulfilment.companies.put(company.account.clone(), Arc::new(company));
+        }
+    }
+
     /// Checks channels, and restores what responses leave out. Returns whether one is new or changed.
     fn merge_channels(&self, old: &Company, channels: &mut [Channel]) -> Result<bool, Refusal> {
         within("company.channels (count)", channels.len() as i64, 0, CHANNELS_MAX)?;
@@ -150,6 +162,9 @@ impl State {
                 if channel.secret.is_empty() {
                     channel.secret.clone_from(&known.secret);
                 }
+            }
+            if channel.has_feishu_url() && self.has(Feature::FeishuKind) {
+                channel.kind = ChannelKind::Feishu;
             }
             channel.delivered = known.map_or_else(|| self.last_alert(old), |known| known.delivered);
             channel.last_error = known.map(|known| known.last_error.clone()).unwrap_or_default();
@@ -196,6 +211,14 @@ impl State {
             }
             ChannelKind::Email => {
                 refuse("target", &channel.target, msg!("accepted-channel-email", "one email address"))
+            }
+            ChannelKind::Feishu if !channel.has_feishu_url() => {
+                let accepted = msg!(
+                    "accepted-feishu-url",
+                    "a Feishu robot's URL, whose path begins with {path}",
+                    path = Channel::FEISHU_PATH
+                );
+                refuse("target", &channel.shown_target(), accepted)
             }
             _ if self.allows_webhook(&channel.target) => Ok(()),
             _ => {
@@ -259,7 +282,7 @@ impl State {
         fill: impl FnOnce(&mut Alert),
     ) {
         let mut channels = self.companies().get(account).into_iter().flat_map(|company| &company.channels);
-        if channels.any(|channel| channel.kind == ChannelKind::Signed && !channel.is_feishu()) {
+        if channels.any(|channel| channel.kind == ChannelKind::Signed && !channel.has_feishu_url()) {
             return self.alert(account, summary, fill);
         }
 

@@ -33,7 +33,6 @@ impl State {
     }
 
     /// The lines that add up to a job's pay.
-    #[doc(hidden)]
     pub fn job_lines<'a>(&'a self, job: &'a Job) -> impl Iterator<Item = &'a Line> {
         self.lines_of(job.lot).filter(|line| match line.kind {
             LineKind::OneOff => line.subject == i64::from(job.id),
@@ -142,7 +141,7 @@ impl State {
         let old = before.lots(&id);
         let mut left: Vec<i64> = old.iter().map(|lot| before.blanks_to_carry(lot)).collect();
 
-        for lot in self.lots(&id).iter().filter(|lot| lot.order.supplies().material) {
+        for lot in self.lots(&id).iter().filter(|lot| lot.order.supplies.material) {
             let Some(job) = t.job_of(lot.id, 0) else { continue };
             let mut pieces = 0;
             for (was, left) in old.iter().zip(&mut left) {

@@ -6,13 +6,11 @@ use std::collections::BTreeSet;
 
 impl State {
     /// The range of a company's stored events.
-    #[doc(hidden)]
     pub fn feed_of(&self, account: &Account) -> Feed {
         self.feeds.range_of(account)
     }
 
     /// A company's events after a position. None if some are gone, or if the position is not of this feed.
-    #[doc(hidden)]
     pub fn feed_after<'a>(
         &'a self,
         account: &'a Account,
@@ -27,7 +25,6 @@ impl State {
     }
 
     /// A company's events, newest first.
-    #[doc(hidden)]
     pub fn feed_backwards<'a>(&'a self, account: &'a Account) -> impl Iterator<Item = &'a FeedItem> {
         let numbers = (1..=self.feed_of(account).last.number).rev();
         numbers.map_while(move |number| self.feeds.items.get(&(account.clone(), number)).map(|item| &**item))

@@ -75,7 +75,6 @@ impl State {
     }
 
     /// What a piece of a job costs by use, with the times in its open counter.
-    #[doc(hidden)]
     pub fn piece_by_use_fen(&self, job: &Job) -> Option<i64> {
         let lot = self.bookings().get(&job.lot)?;
         let mut fen = 0;

@@ -5,7 +5,6 @@ use crate::fulfilment::reminders::{MarkRead, Unread};
 
 impl State {
     /// All companies' unread messages, by booking and job.
-    #[doc(hidden)]
     pub fn unread(&self) -> &Table<(BookingId, u32), Arc<Unread>> {
         &self.reminders.unread
     }

@@ -102,7 +102,7 @@ impl State {
         // A plant's word that material is missing does not count against the buyer's record of sending it.
         let is_sent = traveller.is_some_and(|t| t.route(lot.id).any(|leg| leg.sent_at != 0));
 
-        match DisturbanceCause::of(last) {
+        match last.cause {
             Some(DisturbanceCause::NewTimes) => Blame::of(buyer),
             Some(DisturbanceCause::MaterialMissing) if !is_sent => Blame::of(buyer),
             Some(DisturbanceCause::JobDeclined) => liable.map_or(Blame::excused(member), Blame::of),
@@ -135,7 +135,6 @@ impl State {
     }
 
     /// Whether a lot has no place only because its buyer has held it up. No plant loses a job for that.
-    #[doc(hidden)]
     pub fn is_held_up_by_buyer(&self, lot: &Booking) -> bool {
         self.has(Feature::CausesPay) && self.main_cause(lot).origin.is_buyer()
     }

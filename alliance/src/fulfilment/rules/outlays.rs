@@ -16,7 +16,6 @@ pub(super) enum Leaving {
 
 impl State {
     /// The outlay that is lost if an operation's job leaves its plant.
-    #[doc(hidden)]
     pub fn outlay_fen(&self, lot: &Booking, operation: u32) -> i64 {
         let job = self.traveller(lot.id).and_then(|t| t.job_of(lot.id, operation));
         job.map_or(0, |job| self.spent_one_off_fen(job) + self.spent_on_blanks_fen(lot, job))

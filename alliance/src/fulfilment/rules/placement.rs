@@ -96,7 +96,6 @@ impl State {
     }
 
     /// The machine on which an operation is planned, or was last.
-    #[doc(hidden)]
     pub fn billed_machine(&self, lot: BookingId, operation: u32) -> Option<&MachineId> {
         Some(&self.work(lot, operation)?.rates.as_ref()?.owner.machine)
     }
@@ -166,7 +165,6 @@ impl State {
     }
 
     /// The release with which a new remake of `lot` starts when its material is due. None if the buyer sends none.
-    #[doc(hidden)]
     pub fn remake_release(&self, lot: &Booking) -> Option<i64> {
         let t = self.traveller(lot.id).filter(|_| self.sends_for_remake(lot))?;
         let due = self.buyer_deadline(t, self.now, self.fulfilment_rules().answer_s);
@@ -175,7 +173,6 @@ impl State {
     }
 
     /// How early a booked remake may be planned at `plant`. None unless the buyer has yet to send its material.
-    #[doc(hidden)]
     pub fn remake_from(&self, lot: &Booking, plant: &PlantId) -> Option<i64> {
         if !lot.is_remake || !self.sends_for_remake(lot) {
             return None;
@@ -263,7 +260,6 @@ impl State {
     }
 
     /// The most that a lot may cost if all of its work moves; None if there is no limit.
-    #[doc(hidden)]
     pub fn stand_in_budget_fen(&self, lot: &Booking) -> Option<i64> {
         let tracked = self.traveller(lot.id)?.lots.get(usize::from(lot.id.lot()))?;
         let work_fen = self.price_lines(lot.id).map_or(lot.promise.price.total_fen(), |priced| {

@@ -39,19 +39,16 @@ impl State {
     }
 
     /// Whether a plant gets no work until its site is complete.
-    #[doc(hidden)]
     pub fn is_draft(&self, plant: &PlantId) -> bool {
         self.reminders.drafts.get(plant).is_some() && !self.missing_of_site(plant).is_empty()
     }
 
     /// Whether no plant is a draft or belongs to an inactive company.
-    #[doc(hidden)]
     pub fn all_plants_take_work(&self) -> bool {
         self.all_are_active() && self.reminders.drafts.is_empty()
     }
 
     /// The fields that a plant's site lacks.
-    #[doc(hidden)]
     pub fn missing_of_site(&self, id: &PlantId) -> Vec<&'static str> {
         let Some(plant) = self.plants().get(id) else { return Vec::new() };
         let empty = Site::default();

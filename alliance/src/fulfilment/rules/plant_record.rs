@@ -6,14 +6,20 @@ use crate::capacity::registry::Plant;
 use crate::shopfloor::totals::DAY_S;
 use std::collections::BTreeSet;
 
-/// A plant's work of the last year, for other companies than its own. The API documents each count.
+/// A plant's work of the last year, for other companies than its own.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PlantRecord {
+    /// The buyers that it has worked for.
     pub buyers: u32,
+    /// Its finished jobs.
     pub jobs: u32,
+    /// Those that it did not make late.
     pub jobs_on_time: u32,
+    /// The pieces of those jobs.
     pub pieces: u64,
+    /// Those that were rightly rejected.
     pub pieces_rejected: u64,
+    /// The jobs that it gave back after accepting them.
     pub jobs_given_back: u32,
 }
 
@@ -31,7 +37,6 @@ impl PlantRecord {
 
 impl State {
     /// O(bookings).
-    #[doc(hidden)]
     pub fn plant_record(&self, plant: &Plant) -> PlantRecord {
         let (mut record, mut buyers) = (PlantRecord::default(), BTreeSet::new());
         let (own, since) = (self.both_sides(&Account::Member(plant.member.clone())), self.now - 365 * DAY_S);

@@ -2,7 +2,6 @@
 
 use super::*;
 
-#[doc(hidden)]
 impl State {
     /// When a planned operation can start at its plant. None until its job is accepted, the step before it is finished, and its
     /// pieces have left.

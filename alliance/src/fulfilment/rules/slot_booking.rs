@@ -218,6 +218,7 @@ impl State {
         let mut order = Order {
             reference: request.reference.clone(),
             quantity: 1,
+            supplies: Default::default(),
             material_ids: if material == NO_MATERIAL { Vec::new() } else { self.material_ids(&material) },
             material,
             size: Size { x_mm: 1, y_mm: 1, z_mm: 1 },

@@ -7,7 +7,6 @@ use crate::orders::booking::Place;
 
 impl State {
     /// The longest time by which the caller can extend a slot now, seconds.
-    #[doc(hidden)]
     pub fn longest_extension_s(&self, caller: &Caller, id: &BookingId) -> Result<i64, Refusal> {
         let (lot, place) = self.extendable_slot(caller, id)?;
         let station = self.station(&place.machine)?;

@@ -69,7 +69,6 @@ fn warning_time(expires_at: i64) -> i64 {
 
 impl State {
     /// Whether a token that is valid until then is due to be replaced.
-    #[doc(hidden)]
     pub fn expires_soon(&self, expires_at: i64) -> bool {
         (warning_time(expires_at)..expires_at).contains(&self.now)
     }

@@ -7,9 +7,13 @@ use super::*;
 pub struct Whereabouts {
     /// Where the good ones are, or are travelling to.
     pub location: Stop,
+    /// Good pieces at that location.
     pub there: u32,
+    /// Good pieces on their way to it.
     pub in_transit: u32,
+    /// Scrapped or missing pieces.
     pub lost: u32,
+    /// Pieces that the buyer has rejected.
     pub rejected: u32,
 }
 
@@ -30,7 +34,7 @@ impl State {
         let origin = || {
             let plant = self.plants().get(match lot.order.slot() {
                 Some(slot) => &self.stations().get(&slot.machine)?.machine.plant,
-                None if lot.order.supplies().material => self.material_supplier(lot)?,
+                None if lot.order.supplies.material => self.material_supplier(lot)?,
                 None => lot.order.options.as_ref()?.material_plant.as_ref().filter(|_| !needs_new_stock)?,
             })?;
             Some(Stop {
@@ -74,7 +78,6 @@ impl State {
     }
 
     /// When the pieces that are on the road to an operation reach the plant that they were sent to.
-    #[doc(hidden)]
     pub fn on_the_road_until(&self, lot: BookingId, operation: u32) -> Option<i64> {
         let legs = self
             .traveller(lot)?

@@ -28,19 +28,16 @@ pub struct PriceBatch {
 
 impl State {
     /// The factor on the formula's prices; None before the first batch.
-    #[doc(hidden)]
     pub fn price_factor_permille(&self) -> Option<i64> {
         self.indications.factor.get(&ALLIANCE).map(|factor| factor.permille)
     }
 
     /// The estimated price of a lot's setup and machining in this alliance.
-    #[doc(hidden)]
     pub fn indicated_fen(&self, estimate: &Estimate, quantity: i64) -> i64 {
         estimate.work_fen(quantity) * self.price_factor_permille().unwrap_or(ONE) / ONE
     }
 
     /// The prices that wait for the next factor.
-    #[doc(hidden)]
     pub fn price_batch(&self) -> PriceBatch {
         PriceBatch {
             prices: self.uncounted_parts().count(),

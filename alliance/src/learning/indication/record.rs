@@ -38,7 +38,6 @@ pub(super) fn stated_piece_ms(order: &Order) -> i64 {
 
 impl State {
     /// The parts with an answer or a measured time.
-    #[doc(hidden)]
     pub fn indicated_parts(&self) -> impl Iterator<Item = &IndicatedPart> {
         self.indications.parts.values().map(|part| &**part)
     }

@@ -53,7 +53,6 @@ fn programs_ms(order: &Order) -> Option<i64> {
 
 impl State {
     /// An order's times if they are short, and no plant, measurement or NC program backs them.
-    #[doc(hidden)]
     pub fn short_times(&self, buyer: &PrincipalId, order: &Order) -> Option<ShortTimes> {
         let times = self.short_times_of_model(order)?;
         let part = self.modelled_part(buyer, order)?;

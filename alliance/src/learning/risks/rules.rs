@@ -49,7 +49,6 @@ impl State {
     }
 
     /// What adaptive reserves assume; None if the policy has none.
-    #[doc(hidden)]
     pub fn learned_risks(&self) -> Option<LearnedRisks> {
         let assumed = self.learned_assumptions(Assumptions::of_spread(self.forecast_spread_permille()));
         let breakdowns = self.pool_risks().and_then(|risks| self.pool_breakdowns(risks));

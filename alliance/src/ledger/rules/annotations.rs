@@ -22,7 +22,6 @@ impl State {
     }
 
     /// What a booking makes, unless it is purged.
-    #[doc(hidden)]
     pub fn billed_part(&self, id: BookingId) -> Option<BilledPart> {
         let order = &self.bookings().get(&id)?.order;
 

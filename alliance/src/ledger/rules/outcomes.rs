@@ -214,7 +214,6 @@ impl State {
     }
 
     /// The late credit that a booking's plan would earn its buyer, without VAT.
-    #[doc(hidden)]
     pub fn planned_late_credit_fen(&self, id: BookingId) -> i64 {
         let lots = self.lots(&id);
         let late_s = lots.iter().filter_map(|lot| lot.lateness_s()).fold(0, i64::max);
@@ -225,7 +224,6 @@ impl State {
     }
 
     /// What a member is to earn for the operations of a lot that are placed with it, without VAT and fee.
-    #[doc(hidden)]
     pub fn planned_pay_fen(&self, lot: &Booking, member: &MemberId) -> i64 {
         let works = self.lot_bill(lot.id).into_iter().flat_map(|bill| bill.works.iter().zip(&lot.steps));
         let own = works.filter(|(work, step)| {

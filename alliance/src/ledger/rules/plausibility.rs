@@ -59,7 +59,6 @@ fn question_rate(field: &str, fen: i64, old: Option<i64>, median: Option<i64>) -
 
 impl State {
     /// Questions a fixed price that is far from what a piece costs by use. The price of the whole lot is the likely error.
-    #[doc(hidden)]
     pub fn question_piece_price(fen: i64, by_use_fen: i64) -> Result<(), Refusal> {
         if fen == 0 || !is_far(fen, by_use_fen.max(1), CHANGE_FACTOR) {
             return Ok(());
@@ -74,7 +73,6 @@ impl State {
     }
 
     /// Questions a premium for overtime.
-    #[doc(hidden)]
     pub fn question_premium(bp: u32) -> Result<(), Refusal> {
         if PREMIUMS_BP.contains(&bp) {
             return Ok(());
@@ -85,7 +83,6 @@ impl State {
     }
 
     /// Questions a list's new prices per kilogram. A price per tonne is the likely error.
-    #[doc(hidden)]
     pub fn question_prices(
         &self,
         caller: &Caller,
@@ -159,7 +156,6 @@ impl State {
     }
 
     /// Questions a new tax number that is no valid credit code, and a member's new VAT rate that is none of China's.
-    #[doc(hidden)]
     pub fn question_profile(
         &self,
         caller: &Caller,

@@ -79,7 +79,8 @@ impl State {
                 totals.five_axis_s += item.machine_s;
                 totals.five_axis_fen = totals.five_axis_fen.saturating_add(fen);
             }
-            let is_income = matches!(item.kind, Kind::Compensation | Kind::Carriage) && fen > 0;
+            let is_income =
+                matches!(item.kind, Kind::Compensation | Kind::Carriage | Kind::InputVat) && fen > 0;
             if !(item.kind.is_charge() || is_income) || item.refers_to != 0 {
                 totals.adjusted_fen = totals.adjusted_fen.saturating_add(fen);
             }

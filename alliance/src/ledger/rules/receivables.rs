@@ -92,7 +92,6 @@ impl State {
     }
 
     /// Days from a month's close until its statements are due.
-    #[doc(hidden)]
     pub fn payment_days(&self) -> i64 {
         match self.billing_profile(&Account::Bank).payment_days {
             0 => PAYMENT_DAYS,
@@ -101,7 +100,6 @@ impl State {
     }
 
     /// An account's balance by closed month, oldest first.
-    #[doc(hidden)]
     pub fn unpaid_months(&self, account: &Account) -> Vec<UnpaidMonth> {
         let mut months = Vec::new();
         let mut older_fen = 0_i64;

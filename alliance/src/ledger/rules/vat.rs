@@ -14,7 +14,6 @@ use std::sync::Arc;
 
 impl State {
     /// A member's rate in a month; None before its first one.
-    #[doc(hidden)]
     pub fn member_vat_rate(&self, member: &MemberId, month: Month) -> Option<&VatRate> {
         self.vat.rates.last_until((member.clone(), month)).filter(|rate| rate.member == *member)
     }
@@ -91,7 +90,6 @@ impl State {
     }
 
     /// A member's income of a month by rate, the month's own first; empty if the member has no rate in that month.
-    #[doc(hidden)]
     pub fn taxed_income(&self, member: &MemberId, month: Month, net_fen: i64) -> Vec<TaxedIncome> {
         let Some(rate) = self.member_vat_rate(member, month) else { return Vec::new() };
         let mut parts = vec![TaxedIncome { vat_bp: rate.vat_bp, net_fen }];
@@ -133,7 +131,6 @@ impl State {
     }
 
     /// A copy whose balances include the VAT that closing the open months will post. It is for previews only.
-    #[doc(hidden)]
     pub fn with_input_vat(&self) -> State {
         let (mut state, periods) = (self.clone(), self.ledger.periods.values());
         let open: Vec<_> = periods.rev().take_while(|period| period.closed_at.is_none()).collect();
@@ -143,7 +140,6 @@ impl State {
 
     /// The records among which a month's entries are: its own, and those just before its seals, where a close after the month's
     /// end has logged the members' VAT. Both ranges can hold entries of other months.
-    #[doc(hidden)]
     pub fn entry_ranges(&self, month: Month) -> [Range<u64>; 2] {
         let own = self.ledger.records_in(month);
         let first_seal = self.ledger.periods.get(&month).map_or(0, |period| period.first_seal);

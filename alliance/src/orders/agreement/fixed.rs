@@ -2,7 +2,6 @@
 
 use crate::base::id::{BookingId, PlantId};
 use crate::base::refusal::{Reason, Refusal, within};
-use crate::command::Command;
 use crate::orders::order::Order;
 use crate::supplies::PriceList;
 use millpool_messages::msg;
@@ -63,40 +62,6 @@ pub struct ProposedPrice {
     pub job: u32,
     /// For its unfinished operations together.
     pub fen_per_piece: i64,
-}
-
-/// A counter or an answer with a fixed price, for which their released types have no room.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Priced {
-    /// The counter or the answer.
-    pub command: Command,
-    /// For each good piece.
-    pub fen_per_piece: i64,
-    /// An answer's own rates of supplies.
-    pub rates: PriceList,
-    /// How many days an answer holds; 0 for as long as its enquiry.
-    pub valid_days: u32,
-    /// An answer's lead time; 0 for none. With one, its price can be 0, which is pay by use.
-    pub lead_days: u32,
-    /// The operations that an answer leaves to other plants.
-    pub open_steps: Vec<u32>,
-    /// The operations whose times were derived from its price.
-    pub derived_steps: Vec<u32>,
-}
-
-impl Priced {
-    /// One without further terms.
-    pub fn new(command: Command, fen_per_piece: i64) -> Priced {
-        Priced {
-            command,
-            fen_per_piece,
-            rates: PriceList::default(),
-            valid_days: 0,
-            lead_days: 0,
-            open_steps: Vec::new(),
-            derived_steps: Vec::new(),
-        }
-    }
 }
 
 /// Divides a plant's price among some operations by their stated times.

@@ -101,13 +101,11 @@ impl State {
     }
 
     /// What a plant gets for all pieces of a booked operation; None if it is paid by use.
-    #[doc(hidden)]
     pub fn fixed_fen(&self, lot: &Booking, k: usize, plant: &PlantId) -> Option<i64> {
         Some(find(self.fixed_prices(lot.id), k, plant)?.fen_per_piece * lot.order.quantity)
     }
 
     /// The price of a piece for an order that books a plant's answer, or that amends or remakes work with a fixed price.
-    #[doc(hidden)]
     pub fn offered_fen_per_piece(&self, order: &Order, k: usize, plant: &PlantId) -> Option<i64> {
         let answered = || {
             let offered = self.agreements.offered.get(&order.options.as_ref()?.answer.as_ref()?.enquiry)?;
@@ -140,13 +138,11 @@ impl State {
     }
 
     /// The terms of a plant's answer, if it has a fixed price.
-    #[doc(hidden)]
     pub fn offer_terms(&self, enquiry: &str, plant: &PlantId) -> Option<&OfferTerms> {
         self.agreements.offered.get(enquiry)?.terms.iter().find(|terms| terms.plant == *plant)
     }
 
     /// The price of a piece in a plant's answer; 0 if it is paid by use.
-    #[doc(hidden)]
     pub fn answered_fen_per_piece(&self, enquiry: &str, plant: &PlantId) -> i64 {
         let prices = self.agreements.offered.get(enquiry).into_iter().flat_map(|offered| &offered.prices);
         prices.filter(|price| price.plant == *plant).map(|price| price.fen_per_piece).sum()
@@ -177,7 +173,6 @@ impl State {
     }
 
     /// The fixed price in a job's open counter.
-    #[doc(hidden)]
     pub fn proposed_fen_per_piece(&self, booking: BookingId, job: u32) -> Option<i64> {
         self.price_lines(booking)?.proposed.iter().find(|it| it.job == job).map(|it| it.fen_per_piece)
     }

@@ -15,19 +15,16 @@ use std::sync::Arc;
 
 impl State {
     /// The agreement of a lot's booking; None for a slot, or if it was booked before format 19.
-    #[doc(hidden)]
     pub fn agreement(&self, lot: BookingId) -> Option<&Agreement> {
         self.agreements.agreements.get(&lot.whole()).map(|agreement| &**agreement)
     }
 
     /// What a lot's price includes besides machining.
-    #[doc(hidden)]
     pub fn chosen_supplies(&self, lot: &Booking) -> Supplies {
-        self.agreement(lot.id).map_or_else(|| lot.order.supplies(), |agreement| agreement.supplies)
+        self.agreement(lot.id).map_or_else(|| lot.order.supplies, |agreement| agreement.supplies)
     }
 
     /// The price of a lot's booking, if it has lines.
-    #[doc(hidden)]
     pub fn price_lines(&self, lot: BookingId) -> Option<&PriceLines> {
         self.agreement(lot)?.price_lines.as_deref()
     }
@@ -41,7 +38,6 @@ impl State {
     }
 
     /// The lines that add up to a booking's maximum price.
-    #[doc(hidden)]
     pub fn promised_lines(&self, id: BookingId) -> impl Iterator<Item = &Line> {
         let is_remade = |line: &Line| {
             (line.kind.is_work() || line.kind.is_supply())
@@ -51,13 +47,11 @@ impl State {
     }
 
     /// The one-off costs in that price.
-    #[doc(hidden)]
     pub fn promised_one_offs_fen(&self, id: BookingId) -> i64 {
         self.promised_lines(id).filter(|line| line.kind == LineKind::OneOff).map(|line| line.most_fen).sum()
     }
 
     /// The most that a booking costs, without fees. One without lines has its one-off costs on top.
-    #[doc(hidden)]
     pub fn maximum_fen(&self, whole: Whole<'_>) -> i64 {
         match self.regime(whole.first.id) {
             Regime::Current | Regime::LinesOnly => {
@@ -70,7 +64,6 @@ impl State {
     }
 
     /// Whether a new booking gets price lines.
-    #[doc(hidden)]
     #[cfg_attr(feature = "planted", track_caller)]
     pub fn prices_by_lines(&self) -> bool {
         self.has(Feature::Agreements) && self.ask_has_fair_policy()
@@ -86,7 +79,7 @@ impl State {
     /// A new booking can join a delivery before its agreement is opened.
     fn agreement_or_new(&self, id: BookingId) -> Agreement {
         self.agreement(id).cloned().unwrap_or_else(|| {
-            let supplies = self.bookings().get(&id).map(|lot| lot.order.supplies()).unwrap_or_default();
+            let supplies = self.bookings().get(&id).map(|lot| lot.order.supplies).unwrap_or_default();
             Agreement { supplies, ..Agreement::new(id) }
         })
     }
@@ -148,7 +141,6 @@ impl State {
     }
 
     /// The agreed promise, if an amendment leaves it standing wherever the work fits it. A later due date gives it up.
-    #[doc(hidden)]
     pub fn standing_promise(&self, was: Whole<'_>, order: &Order, terms: &Terms) -> Option<i64> {
         let is_given_up = order.due > was.first.order.due && terms.objective != Objective::Fastest;
         self.agreement(was.first.id).filter(|_| !is_given_up).map(|agreement| agreement.promised_by)
@@ -180,7 +172,6 @@ impl State {
     }
 
     /// A copy for planning `order` in place of a booking's lots: without their work and loose overtime, at the agreed rates.
-    #[doc(hidden)]
     pub fn for_replacing(&self, whole: Whole<'_>, order: &Order) -> Result<State, Refusal> {
         let id = whole.first.id;
         let mut state = self.at_agreed_rates(whole, order).unwrap_or_else(|| self.clone());
@@ -193,10 +184,5 @@ impl State {
 }
 
 fn with_choices(agreement: Agreement, order: &Order, terms: &Terms) -> Agreement {
-    Agreement {
-        objective: terms.objective,
-        deadline: order.deadline,
-        supplies: order.supplies(),
-        ..agreement
-    }
+    Agreement { objective: terms.objective, deadline: order.deadline, supplies: order.supplies, ..agreement }
 }

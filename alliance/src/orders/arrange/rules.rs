@@ -308,7 +308,7 @@ impl State {
             return Err(Refusal::new(Reason::WrongStatus, message));
         }
         let address = |order: &Order| order.details.as_ref().map(|details| details.delivery_address.clone());
-        if old.supplies().delivery && address(old) != address(order) {
+        if old.supplies.delivery && address(old) != address(order) {
             let message = msg!(
                 "amendment-delivery-priced",
                 "the delivery is priced and charged for the present address; agree on another with the plant by message"
@@ -327,7 +327,6 @@ impl State {
     }
 
     /// The order for the pieces missing from a short delivery. Under the fair rules, the approved first article stands.
-    #[doc(hidden)]
     pub fn remake_order(&self, whole: Whole<'_>) -> Result<Order, Refusal> {
         let mut order = whole.remake_order()?;
         if let Some(pieces) = self.ask_remake_limit(whole.first.id).filter(|pieces| *pieces < order.quantity)

@@ -63,7 +63,6 @@ impl Edit {
 impl State {
     /// The edit for a change, with new steps at the end of their queues. Reads the time zone database, so it is called before
     /// the edit enters the log.
-    #[doc(hidden)]
     pub fn own_edit(&self, member: &MemberId, mut change: OwnChange) -> Result<Edit, Refusal> {
         if !self.follows_own_pieces() {
             change.limit_to_format_19();
@@ -78,7 +77,6 @@ impl State {
     }
 
     /// A copy with the schedules that a whole edit would give. Its pins may be broken, and bills and jobs are not updated.
-    #[doc(hidden)]
     pub fn with_own_edit(&self, edit: &Edit) -> Result<State, Refusal> {
         self.check_own_format(edit)?;
         let mut state = self.seen_at(self.revision + 1);
@@ -304,7 +302,6 @@ impl State {
     }
 
     /// Refuses an applied edit if one of its pins does not hold, and says what the step waits for.
-    #[doc(hidden)]
     pub fn check_pins(&self, edit: &Edit) -> Result<(), Refusal> {
         let pinned: BTreeSet<(&str, usize)> =
             edit.change.pins.iter().map(|pin| (pin.reference.as_str(), pin.step as usize)).collect();

@@ -17,7 +17,6 @@ use std::sync::Arc;
 impl State {
     /// The refusals of an edit's orders, by index, with those of the new orders that wait for them.
     /// Without all these, a stored order can turn out to be faulty too.
-    #[doc(hidden)]
     pub fn own_order_faults(&self, edit: &Edit) -> Result<BTreeMap<usize, Refusal>, Refusal> {
         let member = &edit.member;
         let mut book =

@@ -31,6 +31,6 @@ use millpool_messages::msg;
 /// Names the order that a refusal concerns, and puts `path` before its field.
 fn of_order(reference: &str, path: &str, refusal: Refusal) -> Refusal {
     let reference: String = millpool_messages::printable(reference).chars().take(100).collect();
-    let message = msg!("own-order-refused", "order {reference}: {why}", reference, why = refusal.typed());
-    Refusal { message: message.into_sentence(), field: format!("{path}.{}", refusal.field), ..refusal }
+    let message = msg!("own-order-refused", "order {reference}: {why}", reference, why = refusal.message);
+    Refusal { message, field: format!("{path}.{}", refusal.field), ..refusal }
 }

@@ -46,7 +46,6 @@ fn add(plan: &mut Plan, evenings: &[Evening]) {
 
 impl State {
     /// A member's overtime that has not ended, by machine.
-    #[doc(hidden)]
     pub fn own_overtime<'a>(
         &'a self,
         book: &'a Book,

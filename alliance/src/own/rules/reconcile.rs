@@ -50,12 +50,12 @@ impl State {
         if self.own.books.is_empty() {
             return Ok(());
         }
-        if let Some(edit) = command.own_edit() {
+        if let Command::OwnEdit(edit) = command {
             return self.reconcile_own_edit(edit);
         }
 
         let push = push_of(command);
-        let command = command.without_overtime();
+        let command = command.base();
         let mut impacts = self.impacts_of(command);
         if let Command::CommitPlan { kind: PlanKind::Repair, moves, .. } = command {
             let saved = moves.iter().filter(|m| {
@@ -79,12 +79,12 @@ impl State {
     /// Lets pool work wait for the running own steps that a fact has prolonged. A choice cannot
     /// prolong them, and a member's edit has its own preview.
     pub(crate) fn finish_running_own_steps(&mut self, command: &Command) {
-        let is_fact = push_of(command) == Push::Unlimited && command.own_edit().is_none();
+        let is_fact = push_of(command) == Push::Unlimited && !matches!(command, Command::OwnEdit(_));
         if self.own.books.is_empty() || !is_fact || !self.has(Feature::OwnStepsFinish) {
             return;
         }
 
-        for (member, impact) in self.impacts_of(command.without_overtime()) {
+        for (member, impact) in self.impacts_of(command.base()) {
             self.let_running_steps_finish(&member, impact, command);
         }
     }
@@ -501,9 +501,9 @@ fn ends_later(new: &Task, old: &Task) -> bool {
 }
 
 fn push_of(command: &Command) -> Push {
-    match command.plan_change() {
-        Some(change) if change.times_queues => Push::WithinDueDates,
-        _ if is_choice(command.without_overtime()) => Push::WithinReserves,
+    match command {
+        Command::ChangePlan(change) if change.times_queues => Push::WithinDueDates,
+        _ if is_choice(command.base()) => Push::WithinReserves,
         _ => Push::Unlimited,
     }
 }
@@ -512,7 +512,7 @@ fn push_of(command: &Command) -> Push {
 fn is_choice(command: &Command) -> bool {
     match command {
         Command::Book { .. } | Command::Arrange { .. } | Command::CommitPlan { .. } => true,
-        Command::PutDocument(_) => command.extends_slot().is_some(),
+        Command::ExtendSlot(_) => true,
         Command::Fulfil(command) => match &**command {
             Fulfil::Act(_, layout) => !layout.lots.is_empty(),
             other => matches!(other, Fulfil::BookSlot(_)),

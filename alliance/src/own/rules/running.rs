@@ -159,7 +159,7 @@ fn cause_of<'a>(rest: &Rest, command: &Command, state: &'a State) -> Cause<'a> {
         None if rest.station.down.is_some() => {
             cause(DisturbanceKind::Breakdown, DisturbanceCause::MachineBack.message())
         }
-        None if command.puts_holidays() => {
+        None if matches!(command, Command::PutHolidays(_)) => {
             cause(DisturbanceKind::OfferWithdrawn, DisturbanceCause::AllianceHolidays.message())
         }
         None => cause(DisturbanceKind::Overrun, DisturbanceCause::Overrun.message()),

@@ -51,12 +51,14 @@ impl State {
         Ok((total_fen, total_s))
     }
 
-    pub(super) fn answer_enquiry(
-        &mut self,
-        caller: &Caller,
-        answer: PlantAnswer,
-        priced: Option<&Priced>,
-    ) -> Result<(), Refusal> {
+    pub(super) fn answer_enquiry(&mut self, caller: &Caller, answer: PlantAnswer) -> Result<(), Refusal> {
+        if let Some(terms) = &answer.terms {
+            self.require(Feature::FixedPrices, "fen_per_piece")?;
+            if !self.prices_by_lines() && !terms.is_by_use() {
+                return Err(not_fixable(terms.fen_per_piece));
+            }
+        }
+
         let unknown = || Refusal::unknown("enquiry_id", &answer.enquiry);
         let mut enquiry = Enquiry::clone(self.enquiry(&answer.enquiry).ok_or_else(unknown)?);
         let is_own = |asked: &AskedPlant| {
@@ -68,7 +70,7 @@ impl State {
         let asked = &enquiry.plants[index];
         let order = match &answer.work {
             Some(work) if enquiry.may_answer(asked, self.now) => {
-                Some(self.store_terms(&enquiry, &answer, work, priced)?)
+                Some(self.store_terms(&enquiry, &answer, work)?)
             }
             None if enquiry.is_open(self.now) && asked.takes_part() => {
                 self.set_answer_terms(&enquiry.id, &answer.plant, None);
@@ -102,10 +104,9 @@ impl State {
         enquiry: &Enquiry,
         answer: &PlantAnswer,
         work: &Order,
-        priced: Option<&Priced>,
     ) -> Result<Order, Refusal> {
-        let plant = &answer.plant;
-        let checked = priced.map(|priced| self.checked_terms(plant, work, enquiry.order.quantity, priced));
+        let (plant, stated) = (&answer.plant, answer.terms.as_deref());
+        let checked = stated.map(|stated| self.checked_terms(plant, work, enquiry.order.quantity, stated));
         let terms = checked.transpose()?.flatten();
 
         let open = terms.as_ref().map_or(&[][..], |terms| &terms.open_steps);
@@ -113,8 +114,8 @@ impl State {
         self.check_open_steps(&order, open, plant)?;
 
         self.set_answer_terms(&enquiry.id, plant, terms);
-        match priced.filter(|priced| !priced.is_by_use()) {
-            Some(priced) => self.fix_offer(enquiry, plant, &order, priced)?,
+        match stated.filter(|stated| !stated.is_by_use()) {
+            Some(stated) => self.fix_offer(enquiry, plant, &order, stated)?,
             None => self.offer_prices(&enquiry.id, plant, Vec::new(), None),
         }
 

@@ -52,7 +52,6 @@ pub(super) fn closed() -> Refusal {
 
 impl Enquiry {
     /// Whether its time ended before it was booked or withdrawn.
-    #[doc(hidden)]
     pub fn has_run_out(&self, now: i64) -> bool {
         let open_until = if self.is_closed { self.next_timeout - KEPT_S } else { now };
         self.booking.is_none() && open_until >= self.valid_until()
@@ -77,7 +76,6 @@ impl State {
     }
 
     /// All buyers' open enquiries.
-    #[doc(hidden)]
     pub fn open_enquiries(&self) -> impl Iterator<Item = &Arc<Enquiry>> {
         self.parts.enquiries.values().filter(|enquiry| enquiry.is_open(self.now))
     }
@@ -206,7 +204,6 @@ impl State {
     }
 
     /// The refusal of an order that has no eligible plant.
-    #[doc(hidden)]
     pub fn no_plant_to_ask() -> Refusal {
         let message = msg!(
             "enquiry-no-plant",
@@ -383,7 +380,6 @@ impl State {
     }
 
     /// When the last of an enquiry's unbooked answers expires; None if it has none.
-    #[doc(hidden)]
     pub fn last_expiry(&self, enquiry: &Enquiry) -> Option<i64> {
         let answered = enquiry.plants.iter().filter(|asked| asked.stage == EnquiryStage::Answered);
         answered.map(|asked| self.answer_valid_until(enquiry, &asked.plant)).max()

@@ -35,7 +35,6 @@ impl FirmOffer {
 
 impl State {
     /// Until when a plant's answer can be booked.
-    #[doc(hidden)]
     pub fn answer_valid_until(&self, enquiry: &Enquiry, plant: &PlantId) -> i64 {
         self.offer_terms(&enquiry.id, plant).map_or(enquiry.valid_until(), |terms| terms.valid_until)
     }
@@ -52,7 +51,7 @@ impl State {
         let answer = answer.filter(|it| self.offer_terms(&it.enquiry, plant).is_some());
         let enquiry = answer.and_then(|answer| self.enquiry(&answer.enquiry));
 
-        order.supplies().delivery && enquiry.is_some_and(|it| address(&it.order) != address(order))
+        order.supplies.delivery && enquiry.is_some_and(|it| address(&it.order) != address(order))
     }
 
     /// Stores an answer's fixed price, with the rates that its supplies have today.
@@ -61,19 +60,19 @@ impl State {
         enquiry: &Enquiry,
         plant: &PlantId,
         order: &Order,
-        priced: &Priced,
+        stated: &StatedTerms,
     ) -> Result<(), Refusal> {
-        within("valid_days", priced.valid_days.into(), 0, VALID_DAYS_MAX)?;
+        within("valid_days", stated.valid_days.into(), 0, VALID_DAYS_MAX)?;
         let own_steps = self.own_steps(&enquiry.id, order, plant);
-        let prices = divided(order, &own_steps, plant, priced.fen_per_piece)?;
+        let prices = divided(order, &own_steps, plant, stated.fen_per_piece)?;
 
         let earlier = self.offer_terms(&enquiry.id, plant).filter(|terms| self.now < terms.valid_until);
         let mut terms = OfferTerms {
             plant: plant.clone(),
-            rates: self.checked_rates("prices", priced.rates.clone(), 0)?,
+            rates: self.checked_rates("prices", stated.rates.clone(), 0)?,
             mass_g: order.mass_g,
             firm_from: earlier.map_or(self.now + CORRECTION_S, |terms| terms.firm_from),
-            valid_until: match i64::from(priced.valid_days) {
+            valid_until: match i64::from(stated.valid_days) {
                 0 => enquiry.valid_until(),
                 days => enquiry.valid_until().min(self.now + days * DAY_S),
             },

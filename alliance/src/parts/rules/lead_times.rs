@@ -17,7 +17,6 @@ pub fn nearby_quantities(quantity: i64) -> RangeInclusive<i64> {
     quantity - margin..=quantity + margin
 }
 
-#[doc(hidden)]
 impl State {
     /// The terms of a plant's answer, if it has a lead time.
     pub fn answer_terms(&self, enquiry: &str, plant: &PlantId) -> Option<&AnswerTerms> {
@@ -60,20 +59,20 @@ impl State {
         plant: &PlantId,
         work: &Order,
         quantity: i64,
-        priced: &Priced,
+        stated: &StatedTerms,
     ) -> Result<Option<AnswerTerms>, Refusal> {
-        if priced.lead_days == 0 && priced.open_steps.is_empty() {
+        if stated.lead_days == 0 && stated.open_steps.is_empty() {
             return Ok(None);
         }
         self.require(Feature::LeadTimes, "lead_days")?;
-        within("lead_days", priced.lead_days.into(), 1, LEAD_DAYS_MAX.into())?;
+        within("lead_days", stated.lead_days.into(), 1, LEAD_DAYS_MAX.into())?;
 
         let steps = 0..work.route.len() as u32;
         Ok(Some(AnswerTerms {
             plant: plant.clone(),
-            lead_days: priced.lead_days,
-            open_steps: open_steps::checked(work, priced)?,
-            derived_steps: steps.filter(|k| priced.derived_steps.contains(k)).collect(),
+            lead_days: stated.lead_days,
+            open_steps: open_steps::checked(work, stated)?,
+            derived_steps: steps.filter(|k| stated.derived_steps.contains(k)).collect(),
             quantity,
             is_repeat: false,
             ends_at: Vec::new(),

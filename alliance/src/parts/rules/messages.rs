@@ -12,7 +12,6 @@ const TEXT_LENGTH_MAX: usize = 500;
 const MESSAGES_MAX: usize = 40;
 const IN_A_ROW_MAX: usize = 5;
 
-#[doc(hidden)]
 impl State {
     /// What the buyer and a plant have written to each other, oldest first.
     pub fn enquiry_messages<'a>(

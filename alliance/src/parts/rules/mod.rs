@@ -16,37 +16,16 @@ pub use whole_answers::WholeAnswer;
 use crate::base::features::Feature;
 use crate::base::id::{BookingId, PlantId, PrincipalId};
 use crate::base::refusal::{Reason, Refusal, text, within};
-use crate::command::Command;
 use crate::command::{Caller, Reply};
-use crate::fulfilment::{Act, Action, Fulfil};
-use crate::orders::agreement::{Priced, divided, not_fixable};
+use crate::orders::agreement::{divided, not_fixable};
 use crate::orders::details::Drawing;
 use crate::orders::order::{Operation, Order};
-use crate::parts::commands::{NewEnquiry, PartCommand, PartName, PlantAnswer};
+use crate::parts::commands::{NewEnquiry, PartCommand, PartName, PlantAnswer, StatedTerms};
 use crate::parts::enquiry::{AskedPlant, Enquiry, EnquiryStage, PLANTS_MAX};
 use crate::parts::library::{MadeLot, Part, part_key};
 use crate::state::State;
 use millpool_messages::msg;
 use std::sync::Arc;
-
-impl Priced {
-    /// Its step, if it is one.
-    pub fn counter(&self) -> Option<&Act> {
-        let Command::Fulfil(command) = &self.command else { return None };
-        if let Fulfil::Act(act, _) = &**command { Some(act) } else { None }
-    }
-
-    /// Whether it states only a lead time.
-    fn is_by_use(&self) -> bool {
-        self.fen_per_piece == 0 && self.lead_days > 0
-    }
-
-    /// Its answer, if it is one.
-    pub fn answer(&self) -> Option<&PlantAnswer> {
-        let Command::Parts(command) = &self.command else { return None };
-        if let PartCommand::Answer(answer) = &**command { Some(answer) } else { None }
-    }
-}
 
 impl State {
     pub(crate) fn change_parts(&mut self, caller: &Caller, command: PartCommand) -> Result<Reply, Refusal> {
@@ -55,24 +34,8 @@ impl State {
             PartCommand::Save(order) => self.save_part(&caller.id, &order)?,
             PartCommand::Remove(name) => self.remove_part(&caller.id, &name)?,
             PartCommand::Ask(new) => self.open_enquiry(&caller.id, new)?,
-            PartCommand::Answer(answer) => self.answer_enquiry(caller, answer, None)?,
+            PartCommand::Answer(answer) => self.answer_enquiry(caller, answer)?,
             PartCommand::Close(id) => self.withdraw_enquiry(&caller.id, &id)?,
-        }
-        Ok(Reply::Stored)
-    }
-
-    /// Applies an answer or a counter with a fixed price.
-    pub(crate) fn state_price(&mut self, caller: &Caller, priced: &Priced) -> Result<Reply, Refusal> {
-        self.require(Feature::FixedPrices, "fen_per_piece")?;
-
-        match (priced.counter(), priced.answer()) {
-            (Some(act), _) if act.action == Action::Counter => {
-                self.act(caller, act, &Default::default(), Some(priced.fen_per_piece))?
-            }
-            (_, Some(answer)) if self.prices_by_lines() || priced.is_by_use() => {
-                self.answer_enquiry(caller, answer.clone(), Some(priced))?
-            }
-            _ => return Err(not_fixable(priced.fen_per_piece)),
         }
         Ok(Reply::Stored)
     }

@@ -10,13 +10,13 @@ const FURTHER_PLANTS: usize = 2;
 const ALL_PLANTS_MAX: usize = 9;
 
 /// A command's open steps, in ascending order.
-pub(super) fn checked(work: &Order, priced: &Priced) -> Result<Vec<u32>, Refusal> {
+pub(super) fn checked(work: &Order, stated: &StatedTerms) -> Result<Vec<u32>, Refusal> {
     let step_count = work.route.len() as u32;
-    let open: Vec<u32> = (0..step_count).filter(|k| priced.open_steps.contains(k)).collect();
+    let open: Vec<u32> = (0..step_count).filter(|k| stated.open_steps.contains(k)).collect();
     let leaves_all = !open.is_empty() && open.len() == work.route.len();
 
-    if open.len() != priced.open_steps.len() || leaves_all {
-        let given: Vec<String> = priced.open_steps.iter().map(u32::to_string).collect();
+    if open.len() != stated.open_steps.len() || leaves_all {
+        let given: Vec<String> = stated.open_steps.iter().map(u32::to_string).collect();
         let accepted = msg!(
             "accepted-open-steps",
             "indexes of the route's operations, each once; keep at least one for your plant, or decline"
@@ -24,7 +24,7 @@ pub(super) fn checked(work: &Order, priced: &Priced) -> Result<Vec<u32>, Refusal
         return Err(Refusal::of_field(Reason::InvalidField, "open_steps", given.join(", "), accepted));
     }
 
-    if !open.is_empty() && priced.fen_per_piece == 0 {
+    if !open.is_empty() && stated.fen_per_piece == 0 {
         let accepted =
             msg!("accepted-partial-price", "a fixed price, because the answer leaves steps to other plants");
         return Err(Refusal::of_field(Reason::InvalidField, "fen_per_piece", 0, accepted));
@@ -32,7 +32,6 @@ pub(super) fn checked(work: &Order, priced: &Priced) -> Result<Vec<u32>, Refusal
     Ok(open)
 }
 
-#[doc(hidden)]
 impl State {
     /// The machine with the lowest rate on which a plant can do an operation.
     pub fn cheapest_machine(

@@ -42,16 +42,15 @@ impl LastPrice {
             && known().any(has_step_before)
             && (order.route.is_empty() || known().any(has_route))
             && order.material == self.asked.material
-            && order.supplies() == self.asked.supplies()
+            && order.supplies == self.asked.supplies
             && files(order) == files(&self.asked)
             && is.note == was.note
-            && (!order.supplies().delivery || is.delivery_address.trim() == was.delivery_address.trim())
+            && (!order.supplies.delivery || is.delivery_address.trim() == was.delivery_address.trim())
             && (!new.first_article || old.first_article)
             && new.handover == old.handover
     }
 }
 
-#[doc(hidden)]
 impl State {
     /// The fixed price at which a buyer last booked a part.
     pub fn last_price(&self, buyer: &PrincipalId, name: (&str, &str)) -> Option<&Arc<LastPrice>> {
@@ -150,6 +149,7 @@ impl State {
             work: None,
             one_off_fen: if self.pays_one_off(last_order, plant) { 0 } else { one_off_fen(&kept.order) },
             text: String::new(),
+            terms: None,
         };
         let open = &kept.terms.as_ref()?.open_steps;
         self.answered_order(enquiry, &answer, &kept.order, open).ok().filter(|_| self.has_machines_for(kept))

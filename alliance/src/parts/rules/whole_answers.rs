@@ -93,7 +93,7 @@ impl WholeAnswer {
 
 /// Whether `order` asks for no other work than was answered for.
 fn is_same_work(answered: &Order, order: &Order) -> bool {
-    let stock = |order: &Order| (order.size, order.mass_g, order.wait_before_s, order.supplies());
+    let stock = |order: &Order| (order.size, order.mass_g, order.wait_before_s, order.supplies);
     let note = |order: &Order| order.details.as_ref().map(|details| details.note.clone());
     let duties = |order: &Order| {
         order.options.as_ref().map(|options| (options.first_article, options.handover, options.fix_plants))
@@ -108,7 +108,6 @@ fn is_same_work(answered: &Order, order: &Order) -> bool {
         && stated_route(order) == answered.route
 }
 
-#[doc(hidden)]
 impl State {
     /// The operations that a plant's answer leaves to others.
     pub fn open_steps_of(&self, enquiry: &str, plant: &PlantId) -> &[u32] {

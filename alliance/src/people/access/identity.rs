@@ -22,7 +22,6 @@ pub enum Holder {
 
 /// An authenticated caller.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Identity {
     /// The company and its role.
     pub caller: Caller,

@@ -28,7 +28,6 @@ pub enum Fate {
 
 /// Operations of a lot that a company has to do, or a lot that it has ordered.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct OpenWork {
     /// The lot.
     pub lot: Arc<Booking>,

@@ -27,7 +27,7 @@ encode! { struct HourlySlot { machine, start, end, allows_remote } }
 encode! { struct HourlyMachine { machine, enabled, allows_remote, note } }
 encode! { struct NcProgram { operation, name, cycle_ms, travel } }
 encode! { enum ReviewRule { All = 1, NewParts = 2, AboveAmount = 3 } }
-encode! { enum ChannelKind { Wecom = 1, Dingtalk = 2, Signed = 3, Email = 4 } }
+encode! { enum ChannelKind { Wecom = 1, Dingtalk = 2, Signed = 3, Email = 4, Feishu = 5 } }
 encode! { struct Site { plant, address, contact_name, contact_phone, position, review, review_above_fen } }
 encode! { struct Channel { name, kind, target, secret, language, delivered, last_error } }
 encode! { struct Company { account, sites, excluded_members, allowed_members, channels, revision } }
@@ -69,6 +69,9 @@ encode! {
         SubmitFirstArticle = 11, ApproveFirstArticle = 12, RejectFirstArticle = 13, Message = 14, Send = 15,
         Receive = 16, Wait = 17, PayMore = 18, Cover = 19, AcceptParts = 20, RejectParts = 21, Remake = 22,
         Credit = 23, Object = 24, ConfirmReport = 25, DiscardReport = 26, OpenDrawing = 27,
+        ReportNotReceived = 28, CorrectCount = 29, ReportLost = 30, Concede = 31, Rule = 32, StopJob = 33,
+        DropRemake = 34, RequestReturn = 35, NameProcessor = 36, ClaimDamages = 37, BackdateSending = 38,
+        FinishRest = 39,
     }
 }
 encode! {
@@ -171,10 +174,11 @@ encode! {
     struct OutcomeRecord { booking, lots, disagreements, losses, movements, payments, pay_limits, fees, marks, processors }
     later { 1: claims, 2: steps }
 }
-encode! { struct TakenStep { event, action } }
 encode! {
-    enum FairAction {
-        ReportNotReceived = 1, CorrectCount = 2, ReportLost = 3, Concede = 4, Rule = 5, StopJob = 6, DropRemake = 7,
-        RequestReturn = 8, NameProcessor = 9, ClaimDamages = 10, BackdateSending = 11, FinishRest = 12, RejectParts = 13,
+    struct TakenStep { event }
+    with |sink, action| {
+        // Exceptions are numbered among themselves, from 1.
+        let exceptions = Action::ALL.iter().filter(|it| it.is_exception());
+        sink.word(exceptions.take_while(|it| *it != action).count() as u64 + 1);
     }
 }

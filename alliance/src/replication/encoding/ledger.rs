@@ -13,6 +13,7 @@ encode! {
         Machining = 0, Transport = 1, Reversal = 2, CancellationFee = 3, CancellationRefund = 4, LateCredit = 5,
         DisputeCredit = 6, Payment = 7, PaymentReversal = 8, ScrapCredit = 9, LostLotCredit = 10, AmendmentFee = 11,
         Compensation = 12, Carriage = 13, OneOffCost = 14, CreditReversal = 140, SetOff = 141,
+        InputVat = 210,
     }
 }
 encode! {
@@ -37,9 +38,15 @@ encode! {
     }
 }
 encode! {
-    struct Item {
+    struct Item {}
+    with |sink,
         kind, booking, lot, operation, reference, buyer, member, machine, five_axis, refers_to, note, machine_s,
         energy_wh, carbon_g, late_s, evidence,
+    | {
+        // The hash counts input VAT as a compensation, which no other entry without a booking is.
+        let kind = if *kind == Kind::InputVat { Kind::Compensation } else { *kind };
+        ((kind, booking, lot, operation), (reference, buyer, member, machine)).encode(sink);
+        ((five_axis, refers_to, note, machine_s), (energy_wh, carbon_g, late_s, evidence)).encode(sink);
     }
     later { 140: value_date }
 }

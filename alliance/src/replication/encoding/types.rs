@@ -2,7 +2,7 @@
 //!
 //! The `with` blocks hold fields that formats 14 and 15 encode without a tag. New fields go under `later`.
 
-use crate::base::encoding::{Encode, Sink, checksum, encode};
+use crate::base::encoding::{Encode, Sink, checksum, encode, later};
 use crate::base::family::Family;
 use crate::base::format::Format;
 use crate::base::id::{BookingId, MachineId, MemberId, OfferId, PlantId, PrincipalId, SessionId};
@@ -38,6 +38,7 @@ use crate::shopfloor::remote::{
 use crate::shopfloor::totals::{Grain, Spent, UsageTotals};
 use crate::shopfloor::usage::{Counted, Stretch, UsageTracker};
 use crate::state::{Agent, Optimisation, Outbox};
+use crate::supplies::Supplies;
 use millpool_messages::{Arg, Message};
 
 // The state.
@@ -188,8 +189,25 @@ encode! {
     struct Order {
         reference, quantity, material, size, mass_g, route, release, due, deadline, budget_fen, excluded_plants,
     }
-    later { 1: machines_max, 2: wait_before_s, 3: outside_step_before, 50: material_ids, 60: details, 100: options }
+    with |sink, machines_max, wait_before_s, outside_step_before, material_ids, supplies| {
+        later(1, machines_max, sink);
+        later(2, wait_before_s, sink);
+        later(3, outside_step_before, sink);
+        later(50, &ids_and_supplies(material_ids, *supplies), sink);
+    }
+    later { 60: details, 100: options }
 }
+
+/// How the hash names an order's material, outside steps and delivery, behind its material ids.
+const MARKERS: [&str; 3] = ["\u{1}material", "\u{1}outside-steps", "\u{1}delivery"];
+
+fn ids_and_supplies(ids: &[String], supplies: Supplies) -> Vec<&str> {
+    let choices = MARKERS.into_iter().zip([supplies.material, supplies.outside_steps, supplies.delivery]);
+    let chosen = choices.filter_map(|(marker, is_chosen)| is_chosen.then_some(marker));
+
+    ids.iter().map(String::as_str).chain(chosen).collect()
+}
+
 encode! { struct Details { drawings, contact_name, contact_phone, delivery_address, note } later { 1: part, 2: line, 3: diameter_mm, 160: part_revision } }
 encode! { struct Drawing { sha256, name, bytes } }
 encode! {
@@ -230,7 +248,7 @@ encode! {
         Finished { started_at, finished_at, pieces_good, measured_s, energy_wh, energy_measured } = 2,
     }
 }
-encode! { struct Disturbance { kind, at, machine, operation, reason } later { 1: typed_reason } }
+encode! { struct Disturbance { kind, at, machine, operation, reason } later { 1: typed_reason } skip { cause } }
 encode! { enum DisturbanceKind { Breakdown = 0, Overrun = 1, Scrap = 2, OfferWithdrawn = 3, LatePart = 4 } }
 
 // Remembered answers.
@@ -329,9 +347,9 @@ encode! { struct Holidays { buyer, days, revision } }
 
 // Documents and messages.
 
-encode! { enum DocumentKind { ImportMapping = 0, OrderList = 1, Extension = 18, Quotation = 2, Purchase = 3 } }
+encode! { enum DocumentKind { ImportMapping = 0, OrderList = 1, Quotation = 2, Purchase = 3 } }
 encode! { struct DocumentKey { kind, owner, name, part } }
-encode! { struct Document { key, content } skip { extension } }
+encode! { struct Document { key, content } }
 
 impl Encode for Message {
     fn encode<S: Sink>(&self, sink: &mut S) {
@@ -347,7 +365,6 @@ impl Encode for Arg {
             Arg::Text(text) => (1_u64, text).encode(sink),
             Arg::List(items) => (2_u64, items).encode(sink),
             Arg::Message(message) => (3_u64, message).encode(sink),
-            _ => unreachable!("a new kind of argument needs a number here"),
         }
     }
 }

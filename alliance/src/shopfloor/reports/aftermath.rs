@@ -16,7 +16,6 @@ const DELAY_MIN_S: i64 = 900;
 
 impl State {
     /// The last disturbance that delayed planned work.
-    #[doc(hidden)]
     pub fn aftermath(&self) -> Option<&Aftermath> {
         self.reports.aftermath.get(&0).map(Arc::as_ref)
     }

@@ -9,7 +9,6 @@ use crate::state::State;
 
 impl State {
     /// Where a finished operation's count comes from.
-    #[doc(hidden)]
     pub fn count_source(&self, lot: &Booking, operation: u32) -> CountSource {
         let is_finished = lot.steps.get(operation as usize).is_some_and(|step| step.is_finished());
         let count = self.reports.counts.get(&(lot.id, operation)).filter(|_| is_finished);

@@ -12,7 +12,6 @@ const UNACKNOWLEDGED_MAX: u64 = 1024;
 
 impl State {
     /// The recently refused events of an outbox, in order.
-    #[doc(hidden)]
     pub fn refused_reports(&self, plant: &PlantId, outbox: &str) -> impl Iterator<Item = &RefusedReport> {
         let rows = self.reports.refused_reports.from((plant.clone(), outbox.to_owned(), 0));
         rows.map(|(_, row)| &**row).take_while(move |row| row.plant == *plant && row.outbox == outbox)

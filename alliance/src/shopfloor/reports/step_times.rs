@@ -9,7 +9,6 @@ use crate::state::State;
 impl State {
     /// When a planned operation must start. A move into free time offers an earlier start, and binds nobody.
     /// Nor does a place before the start that a plant's lead time needs.
-    #[doc(hidden)]
     pub fn agreed_start(&self, lot: &Booking, operation: u32) -> Option<i64> {
         let place = lot.steps.get(operation as usize)?.place.as_ref()?;
         let start = self.step_times(lot, operation)?.agreed_start.max(place.start);

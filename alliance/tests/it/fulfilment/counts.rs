@@ -2,9 +2,8 @@
 
 use super::shop::*;
 use millpool_alliance::State;
-use millpool_alliance::documents::Extension;
 use millpool_alliance::line::MachineState;
-use millpool_alliance::reports::{CountSource, CountedReport};
+use millpool_alliance::reports::CountSource;
 
 /// Sends the events of a plant's agent, each with this source.
 fn send(shop: &mut Shop, name: &str, happenings: Vec<Happening>, source: CountSource) {
@@ -16,8 +15,7 @@ fn send(shop: &mut Shop, name: &str, happenings: Vec<Happening>, source: CountSo
     let sources = vec![source; happenings.len()];
     let event = |(seq, what)| Event { seq, at: shop.alliance.now, machine: machine_id(name), what };
     let events = (next_seq..).zip(happenings).map(event).collect();
-    let report = CountedReport { plant, outbox: "box".into(), events, sources };
-    shop.run("op", Command::carrying(Extension::CountedReport(report.into()))).unwrap();
+    shop.run("op", Command::Report { plant, outbox: "box".into(), events, sources }).unwrap();
 }
 
 fn finish(shop: &mut Shop, name: &str, operation: u32, source: CountSource) {

@@ -1,8 +1,7 @@
 //! Asking plants for times.
 
 use super::shop::*;
-use millpool_alliance::agreement::Priced;
-use millpool_alliance::documents::Extension;
+use millpool_alliance::parts::StatedTerms;
 use millpool_alliance::parts::{EnquiryStage, NewEnquiry, PartCommand, PlantAnswer};
 use millpool_alliance::registry::MachineClass;
 
@@ -25,6 +24,7 @@ fn respond(
         work: work.map(Arc::new),
         one_off_fen,
         text: "jaws".into(),
+        terms: None,
     };
     shop.run(name, Command::Parts(PartCommand::Answer(answer).into()))
 }
@@ -121,7 +121,7 @@ fn plants_answers_and_open_enquiries_are_limited() {
     let turned = order(vec![operation(MachineClass::Lathe, "a", 3)]);
     assert_eq!(respond(&mut shop, "b", "b", Some(turned), 0).unwrap_err().field, "order.route[0].class_name");
     (2..=200).for_each(|n| ask(&mut shop, &format!("q{n}"), &["a"]).unwrap());
-    assert!(ask(&mut shop, "q201", &["a"]).unwrap_err().message.contains("200 open"));
+    assert!(ask(&mut shop, "q201", &["a"]).unwrap_err().message.english().contains("200 open"));
     shop.run("bo", Command::Parts(PartCommand::Close("q2".into()).into())).unwrap();
     ask(&mut shop, "q201", &["a"]).unwrap();
 }
@@ -192,10 +192,9 @@ fn answer_for(shop: &mut Shop, enquiry: &str, plant: &str, valid_days: u32) {
         work: Some(shaft(1).into()),
         one_off_fen: 0,
         text: String::new(),
+        terms: Some(StatedTerms { fen_per_piece: 500, valid_days, ..Default::default() }.into()),
     };
-    let command = Command::Parts(PartCommand::Answer(answer).into());
-    let priced = Priced { valid_days, ..Priced::new(command, 500) };
-    shop.run(plant, Command::carrying(Extension::Priced(priced.into()))).unwrap();
+    shop.run(plant, Command::Parts(PartCommand::Answer(answer).into())).unwrap();
 }
 
 fn expiry_alerts_by(shop: &mut Shop, day: i64) -> usize {

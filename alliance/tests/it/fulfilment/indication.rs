@@ -50,6 +50,7 @@ fn book_answer(shop: &mut Shop, name: &str, plant: &str, work: Order, one_off_fe
         work: Some(work.into()),
         one_off_fen,
         text: "jaws".into(),
+        terms: None,
     };
     shop.run(plant, Command::Parts(PartCommand::Answer(answer).into())).unwrap();
 

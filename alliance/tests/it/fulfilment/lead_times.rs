@@ -3,8 +3,7 @@
 use super::fair::fair;
 use super::shop::*;
 use millpool_alliance::Format;
-use millpool_alliance::agreement::Priced;
-use millpool_alliance::documents::Extension;
+use millpool_alliance::parts::StatedTerms;
 use millpool_alliance::parts::terms::NewMessage;
 use millpool_alliance::parts::{NewEnquiry, PartCommand, PlantAnswer};
 use millpool_alliance::registry::MachineClass;
@@ -28,10 +27,9 @@ fn answer(shop: &mut Shop, plant: &str, lead_days: u32) -> Result<(), Refusal> {
         work: Some(shaft(1).into()),
         one_off_fen: 0,
         text: String::new(),
+        terms: Some(StatedTerms { fen_per_piece: 500, lead_days, ..Default::default() }.into()),
     };
-    let priced = Priced::new(Command::Parts(PartCommand::Answer(answer).into()), 500);
-    let priced = Priced { lead_days, ..priced };
-    shop.run(plant, Command::carrying(Extension::Priced(priced.into())))
+    shop.run(plant, Command::Parts(PartCommand::Answer(answer).into()))
 }
 
 fn answered_order(shop: &Shop, id: &str) -> Option<Order> {
@@ -53,7 +51,7 @@ fn in_format_19() -> Shop {
 
 fn say(shop: &mut Shop, name: &str) -> Result<(), Refusal> {
     let message = NewMessage { enquiry: "q1".into(), plant: PlantId::trusted("a"), text: "C1?".into() };
-    shop.run(name, Command::carrying(Extension::EnquiryMessage(message.into())))
+    shop.run(name, Command::EnquiryMessage(message.into()))
 }
 
 #[test]

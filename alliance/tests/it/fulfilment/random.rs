@@ -13,6 +13,14 @@ struct Story {
     taken: BTreeSet<String>,
 }
 
+fn normal_steps() -> Vec<Action> {
+    Action::ALL.iter().copied().filter(|action| !action.is_exception()).collect()
+}
+
+fn exceptions() -> Vec<Action> {
+    Action::ALL.iter().copied().filter(|action| action.is_exception()).collect()
+}
+
 impl Story {
     fn below(&mut self, bound: usize) -> usize {
         self.dice = self.dice.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
@@ -66,10 +74,15 @@ impl Story {
         for name in ["bo", "op", "a", "b", "c", "d"] {
             let Some(party) = state.party(&who(name), &t) else { continue };
             open.extend((1..=t.subjects_given).flat_map(|id| {
-                state.actions(&t, &party, id).into_iter().map(move |action| (name, action, id))
+                state
+                    .actions(&t, &party, id)
+                    .into_iter()
+                    .filter(|it| !it.is_exception())
+                    .map(move |action| (name, action, id))
             }));
         }
-        let blind = (self.plant(), self.pick(Action::ALL), self.below(t.subjects_given as usize + 2) as u32);
+        let blind =
+            (self.plant(), self.pick(&normal_steps()), self.below(t.subjects_given as usize + 2) as u32);
         // What a to-do list asks for comes first, so that stories reach their ends.
         if self.below(4) > 0 {
             let is_detour = |action| {
@@ -111,35 +124,35 @@ impl Story {
         Ok(())
     }
 
-    fn act_fairly(&mut self, lot: &Booking) -> Result<(), Refusal> {
+    fn take_exception(&mut self, lot: &Booking) -> Result<(), Refusal> {
         let (t, state) = (self.shop.t(), &self.shop.alliance.state);
         let mut open = Vec::new();
         for name in ["bo", "op", "a", "b", "c", "d"] {
             let Some(party) = state.party(&who(name), &t) else { continue };
             open.extend((1..=t.subjects_given).flat_map(|id| {
-                state.fair_actions(&t, &party, id).into_iter().map(move |action| (name, action, id))
+                state
+                    .actions(&t, &party, id)
+                    .into_iter()
+                    .filter(|it| it.is_exception())
+                    .map(move |action| (name, action, id))
             }));
         }
-        open.push((
-            self.plant(),
-            self.pick(FairAction::ALL),
-            self.below(t.subjects_given as usize + 2) as u32,
-        ));
+        open.push((self.plant(), self.pick(&exceptions()), self.below(t.subjects_given as usize + 2) as u32));
         let (name, action, subject) = self.pick(&open);
-        let act = FairAct {
+        let act = Act {
             text: "why".into(),
             count: self.pick(&[None, Some(0), Some(1), Some(2), Some(9), Some(20)]),
             liable: self.pick(&[None, None, Some(Arranger::Receiver), Some(Arranger::Alliance)]),
             processor: Some(Processor { name: "works".into(), ..Default::default() }),
-            fen: matches!(action, FairAction::ClaimDamages | FairAction::Rule).then_some(500),
-            sent_at: if action == FairAction::BackdateSending {
+            damages_fen: matches!(action, Action::ClaimDamages | Action::Rule).then_some(500),
+            sent_at: if action == Action::BackdateSending {
                 self.shop.t().transfers.iter().find(|leg| leg.id == subject).map_or(0, |leg| leg.ready_at)
             } else {
                 0
             },
-            ..FairAct::new(lot.id, action, subject)
+            ..Act::new(lot.id, action, subject)
         };
-        self.shop.run(name, Command::of_fair_act(act))?;
+        self.shop.run(name, Command::act(act))?;
         self.taken.insert(format!("{action:?}"));
         Ok(())
     }
@@ -206,7 +219,7 @@ impl Story {
         match self.below(200) {
             0 => self.shop.cancel("op"),
             120 if self.shop.alliance.state.is_fair(lot.id) => self.shop.cancel("bo"),
-            121..145 if self.shop.alliance.state.is_fair(lot.id) => self.act_fairly(&lot),
+            121..145 if self.shop.alliance.state.is_fair(lot.id) => self.take_exception(&lot),
             1 => self.shop.run(
                 plant,
                 Command::WithdrawOffer {
@@ -323,14 +336,14 @@ fn names(actions: &[impl std::fmt::Debug]) -> Vec<String> {
 
 #[test]
 fn invariants_hold_through_every_action() {
-    tell_all(|_| Some(u64::MAX), &names(Action::ALL));
+    tell_all(|_| Some(u64::MAX), &names(&normal_steps()));
 }
 
 #[test]
 fn invariants_hold_through_every_fair_action_and_the_switch() {
     // Random steps rarely get as far as a remake or late pieces. The tests of the fair rules play those.
-    let rare = [FairAction::DropRemake, FairAction::FinishRest];
-    let common: Vec<_> = FairAction::ALL.iter().filter(|action| !rare.contains(action)).collect();
+    let rare = [Action::DropRemake, Action::FinishRest];
+    let common: Vec<_> = exceptions().into_iter().filter(|action| !rare.contains(action)).collect();
     tell_all(
         |seed| match seed % 4 {
             0 => Some(seed % 60),

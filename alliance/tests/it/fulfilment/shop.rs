@@ -121,7 +121,7 @@ impl Shop {
             policy,
             extension: PolicyExtension::recommended(),
         };
-        self.run("op", Command::of_policy_change(change)).unwrap();
+        self.run("op", Command::PolicyChange(change.into())).unwrap();
     }
 
     pub fn limit_credit(&mut self, fen: i64) {
@@ -130,7 +130,7 @@ impl Shop {
 
         let extension = self.alliance.state.policy_extension();
         let change = PolicyChange { expected_revision: policy.revision, policy, extension };
-        self.run("op", Command::of_policy_change(change)).unwrap();
+        self.run("op", Command::PolicyChange(change.into())).unwrap();
     }
 
     /// Applies a command and audits the ledger. A refusal must change nothing.

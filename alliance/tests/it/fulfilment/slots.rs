@@ -2,7 +2,6 @@
 
 use super::shop::*;
 use millpool_alliance::Window;
-use millpool_alliance::documents::Extension;
 use millpool_alliance::fulfilment::slot::ExtendSlot;
 use millpool_alliance::planning::{Blocking, Planning};
 use millpool_alliance::registry::{Machine, MachineClass, Policy};
@@ -87,7 +86,7 @@ fn the_calendar_lists_exactly_what_can_be_booked() {
             let outcome = shop.alliance.state.clone().attempt(1000, &entry);
             outcome
                 .inspect_err(|refusal| {
-                    assert_eq!(refusal.message, "this time is not free; choose another slot")
+                    assert_eq!(refusal.message.english(), "this time is not free; choose another slot")
                 })
                 .is_ok()
         };
@@ -144,7 +143,7 @@ fn no_plan_or_edit_moves_it() {
             shop.run("a", Command::PutMachine { expected_revision: machine.revision, machine }),
             shop.amend(shaft(1), one_lot(20, &[("a", START)])),
         ] {
-            assert!(attempt.unwrap_err().message.contains("by the hour"));
+            assert!(attempt.unwrap_err().message.english().contains("by the hour"));
         }
         shop.alliance
             .plan(PlanKind::Optimisation, vec![move_to(&earlier.to_string(), 0, "a", START)])
@@ -187,7 +186,7 @@ fn an_agents_reports_neither_end_nor_extend_it_or_its_session() {
         hire(shop, slot(END + HOUR)).unwrap();
         shop.until(END + HOUR);
         let refusal = shop.run("bo", Command::OpenSession { booking: shop.id, operation: 0 }).unwrap_err();
-        assert!(refusal.message.contains("on site"));
+        assert!(refusal.message.english().contains("on site"));
     });
 }
 
@@ -364,7 +363,7 @@ fn a_change_of_mind_costs_the_fee_and_a_lost_slot_nothing() {
 
 fn extend(shop: &mut Shop, name: &str, extra_s: i64, price_max_fen: i64) -> Result<(), Reason> {
     let request = ExtendSlot { booking: shop.id, extra_s, price_max_fen };
-    shop.run(name, Command::carrying(Extension::ExtendSlot(request))).map_err(|refusal| refusal.reason)
+    shop.run(name, Command::ExtendSlot(request)).map_err(|refusal| refusal.reason)
 }
 
 #[test]

@@ -3,7 +3,6 @@
 use super::*;
 use crate::scenes::in_format;
 use millpool_alliance::Format;
-use millpool_alliance::documents::Extension;
 use millpool_alliance::ledger::vat::PutVatProfile;
 use millpool_alliance::people::{AccessChange, Buyer};
 
@@ -15,7 +14,7 @@ fn set_rate(
     from: Option<Month>,
 ) -> Result<(), String> {
     let command = PutVatProfile { profile: alliance.state.billing_profile(&account), vat_bp, from };
-    let outcome = alliance.try_do(caller, Command::carrying(Extension::PutVatProfile(command.into())));
+    let outcome = alliance.try_do(caller, Command::PutVatProfile(command.into()));
     outcome.map(drop).map_err(|refusal| refusal.field)
 }
 
@@ -45,7 +44,7 @@ fn vat_lines(alliance: &Alliance, month: Month) -> Vec<(String, i64)> {
     let all = entries(alliance)
         .into_iter()
         .filter(|entry| ranges.iter().any(|range| range.contains(&(entry.id - 1))));
-    all.filter(|entry| entry.month == month && entry.item.is_input_vat())
+    all.filter(|entry| entry.month == month && entry.item.kind == Kind::InputVat)
         .filter_map(|entry| Some((entry.item.reference.clone(), -entry.posting(&of("ya"))?.amount_fen)))
         .collect()
 }
@@ -179,7 +178,7 @@ fn a_mistyped_tax_number_or_an_unusual_rate_is_questioned_once() {
         let profile =
             BillingProfile { tax_number: typed.into(), ..alliance.state.billing_profile(&of("ya")) };
         let refusal = alliance.state.question_profile(&operator(), &profile, vat_bp).err();
-        refusal.map(|refusal| refusal.typed().id().to_owned())
+        refusal.map(|refusal| refusal.message.id().to_owned())
     };
     assert_eq!(doubt(&alliance, "91350100M000100Y44", None), None);
     recommend(&mut alliance);
@@ -209,6 +208,5 @@ fn format_17_takes_no_rate_and_stores_no_adjustment() {
     alliance.tick(MONDAY + 30 * DAY);
     bill(&mut alliance, correction(id, 30)).expect("correctable");
 
-    let documents = alliance.state.image().documents;
-    assert!(!documents.iter().any(|document| matches!(document.extension(), Some(Extension::VatTables(_)))));
+    assert_eq!(alliance.state.image().vat, Default::default());
 }

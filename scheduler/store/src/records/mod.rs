@@ -96,7 +96,6 @@ impl Records {
     }
 
     /// The entries and annotations of several bookings, in order.
-    #[doc(hidden)]
     pub fn of_bookings(&self, ledger: &Ledger, ids: &BTreeSet<BookingId>) -> io::Result<Vec<Record>> {
         let numbers: BTreeSet<u64> = ids.iter().map(|id| id.number()).filter(|number| *number != 0).collect();
         let mut found = Vec::new();

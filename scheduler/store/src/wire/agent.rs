@@ -142,7 +142,6 @@ fn item(state: &State, station: &Station, o: &Occupation) -> Option<v1::Dispatch
 }
 
 /// The steps that are open on the job of a lot's unfinished operation, as `DispatchNotice` numbers.
-#[doc(hidden)]
 pub fn notices(state: &State, lot: BookingId, operation: u32) -> Vec<i32> {
     use v1::DispatchNotice as Notice;
     let found = || {

@@ -14,10 +14,10 @@ use millpool_alliance::{
     Booking, Disturbance, DisturbanceKind, MachineId, Obstacle, Place, Progress, Promise, Refusal, State,
     Status, Step,
 };
+use millpool_messages::Message;
 use millpool_proto::{state::v1 as pb, v1};
 
 pub use super::order::{drawing, order, read_order};
-#[doc(hidden)]
 pub use millpool_proto::own_line;
 
 structs! {
@@ -26,7 +26,8 @@ structs! {
     Carbon => v1::Carbon { machine_g, transport_g, energy_wh, grid_factors; total_g = Carbon::total_g, is_estimated }
     Promise => v1::Promise { by: by_s, price as present("promise.price"), carbon as present("promise.carbon") }
     Disturbance => v1::Disturbance {
-        kind, at: at_s, machine: machine_id as unchecked, operation, reason, typed_reason as tolerant; cause,
+        kind, at: at_s, machine: machine_id as unchecked, operation, reason,
+        typed_reason & cause: typed_reason as with_cause; cause,
     }
     Place => pb::Place { start & end: window as span("place.window"), machine: machine_id, changeover_s }
     Step => pb::Step {
@@ -166,14 +167,12 @@ fn changed_assignment(state: &State, lot: &Booking, index: usize) -> Option<v1::
 }
 
 /// A price with a premium for overtime and one-off costs, which count as machine hours.
-#[doc(hidden)]
 pub fn price_with_extras(base: &Price, overtime_fen: i64, one_off_fen: i64) -> v1::Price {
     let processing_fen = base.processing_fen + overtime_fen + one_off_fen;
     v1::Price { overtime_fen, one_off_fen, ..price(&Price { processing_fen, ..*base }) }
 }
 
 /// One amount of some lines, by kind.
-#[doc(hidden)]
 pub fn price_lines<'a>(
     lines: impl Iterator<Item = &'a Line>,
     amount: fn(&Line) -> i64,
@@ -182,7 +181,6 @@ pub fn price_lines<'a>(
 }
 
 /// The sum of some supplies.
-#[doc(hidden)]
 pub fn supply_amounts(each: impl Iterator<Item = PricedSupplies>) -> v1::SupplyAmounts {
     let sum: PricedSupplies = each.sum();
     v1::SupplyAmounts {
@@ -203,7 +201,7 @@ fn full_promise(
     let one_off_fen = if lot.id.lot() == 0 { state.promised_one_offs_fen(lot.id) } else { 0 };
     let lots = others.iter().filter(|other| !other.is_remake).map(|other| &**other).chain([lot]);
     let supplies =
-        lot.order.supplies().any().then(|| supply_amounts(lots.map(|lot| state.promised_supplies(lot))));
+        lot.order.supplies.any().then(|| supply_amounts(lots.map(|lot| state.promised_supplies(lot))));
     let mut stations =
         lot.steps.iter().filter_map(|step| state.stations().get(&step.place.as_ref()?.machine));
     let is_estimated = stations.any(|station| state.policy().assumed_power_w(&station.machine) > 0);
@@ -303,6 +301,17 @@ pub fn booking(state: &State, b: &Booking) -> v1::Booking {
     }
 }
 
+// The id of the stored reason names the cause.
+map! {
+    mod with_cause, Option<Message>, Option<DisturbanceCause> => Option<v1::TypedMessage>,
+    |reason, _| tolerant::wire(reason),
+    |wire| {
+        let reason = tolerant::read(wire)?;
+        let cause = reason.as_ref().and_then(DisturbanceCause::of_message);
+        Ok((reason, cause))
+    }
+}
+
 /// An obstacle on the wire.
 pub fn obstacle(o: &Obstacle) -> v1::Obstacle {
     v1::Obstacle {
@@ -310,8 +319,8 @@ pub fn obstacle(o: &Obstacle) -> v1::Obstacle {
         typed_asked: super::typed(&o.asked),
         typed_available: super::typed(&o.available),
         requirement: o.requirement.to_owned(),
-        asked: o.asked.clone(),
-        available: o.available.clone(),
+        asked: o.asked.to_string(),
+        available: o.available.to_string(),
         machines_excluded: o.excluded,
         machines_of_class: o.of_class,
         suggestions: o.suggestions.clone(),
@@ -321,8 +330,7 @@ pub fn obstacle(o: &Obstacle) -> v1::Obstacle {
 /// A lot's disturbances. Under the fair rules, times that the buyer has approved are none.
 fn disturbances(state: &State, lot: &Booking) -> Vec<v1::Disturbance> {
     let is_fair = state.is_shown_as_fair(lot.id);
-    let is_agreed =
-        |it: &Disturbance| is_fair && DisturbanceCause::of(it) == Some(DisturbanceCause::NewTimes);
+    let is_agreed = |it: &Disturbance| is_fair && it.cause == Some(DisturbanceCause::NewTimes);
     let shown = |it: &Disturbance| v1::Disturbance {
         cause: DisturbanceCause::shown(it).map_or(0, |cause| cause.wire()),
         ..it.wire()

@@ -3,7 +3,7 @@
 use super::arrange::arrangement;
 use super::convert::{boxed, known_format, or_default, present, unsigned};
 use super::order::booked;
-use super::{Mapped, read_format};
+use super::{Mapped, legacy, read_format};
 use millpool_alliance::command::{Command, Entry, Event, Happening, PlanFigures, PlanKind, Request};
 use millpool_alliance::ledger::Actor;
 use millpool_alliance::overtime::PlanChange;
@@ -45,7 +45,7 @@ oneof! {
         RaiseFormat => pb::RaiseFormat { to as known_format("raise_format", Format::OLDEST..=Format::NEWEST) },
         AttachAgent => pb::AttachAgent { plant: plant_id, agent: agent_id, outbox: outbox_id },
         NoteSilence => pb::NoteSilence { plant: plant_id, since: since_s },
-        Report => pb::Report { plant: plant_id, outbox: outbox_id, events },
+        Report => pb::Report { plant: plant_id, outbox: outbox_id, events, sources },
         ReportManually { machine, what } => machine & what as manual_report,
         OpenSession => v1::OpenSessionRequest { booking: booking_id, operation; request_id },
         CloseSession => v1::CloseSessionRequest { session: session_id, because; request_id },
@@ -64,6 +64,18 @@ oneof! {
         PutDocument,
         Access as boxed,
         RecordDemand as boxed,
+        OwnEdit,
+        PolicyChange,
+        PutHolidays,
+        PutVatProfile,
+        ExtendSlot,
+        LendOvertime,
+        ChangePlan,
+        PutPrices,
+        SavePlant,
+        MarkRead,
+        EnquiryMessage,
+        PutBidPrices,
     }
 }
 
@@ -103,6 +115,10 @@ pub fn encode_by(entry: &Entry, actor: Option<&Actor>, format: Format) -> Vec<u8
     let mut wire = body::wire(entry);
     wire.actor = actor.filter(|_| format.has(Feature::ChangeLog)).map(|actor| actor.wire());
     wire.version = format.max(Format::OLDEST).number();
+    if !format.has(Feature::FlatLayout) {
+        wire.command = wire.command.map(legacy::pack_report);
+    }
+
     wire.encode_to_vec()
 }
 
@@ -118,6 +134,8 @@ pub fn decode_by(bytes: &[u8], newest: Format) -> Result<(Entry, Option<Actor>),
     };
     let mut wire = pb::Entry::decode(bytes).map_err(broken)?;
     read_format("log entry", wire.version, Format::OLDEST..=newest)?;
+
+    wire.command = wire.command.and_then(legacy::unpack_command);
     let actor = wire.actor.take();
     Ok((body::read(wire)?, Mapped::read(actor)?))
 }

@@ -69,7 +69,8 @@ structs! {
     }
     Act => pb::Act {
         booking, action, subject, text, files, pieces, amount_fen, times, promised_by, drawing_revision, job,
-        carrier, tracking_number, arranged_by, entry,
+        carrier, tracking_number, arranged_by, entry, count, liable, processor, damages_fen, sent_at, wanted,
+        fen_per_piece,
     }
     DatedReport => pb::DatedReport { event, started_at, is_confirmed }
     Unplaced => pb::Unplaced { lot, extra_fen }
@@ -93,7 +94,7 @@ enums! {
     MaterialSupply { BuyerSends, AtPlant }
     Handover { Deliver, Collect }
     ReviewRule { All, NewParts, AboveAmount }
-    ChannelKind { Wecom, Dingtalk, Signed, Email }
+    ChannelKind { Wecom, Dingtalk, Signed, Email, Feishu }
     JobStage { Provisional, Offered, Accepted, Running, Finished, Ended }
     EndCause {
         Replanned, Declined, Unanswered, CounterRefused, TakenBack, Disturbed, Amended, Cancelled,
@@ -106,7 +107,8 @@ enums! {
         AcceptJob, DeclineJob, Counter, ApproveCounter, RefuseCounter, FixPlant, Acknowledge,
         ReportMaterialMissing, WithdrawReport, AttachInspection, SubmitFirstArticle, ApproveFirstArticle,
         RejectFirstArticle, Message, Send, Receive, Wait, PayMore, Cover, AcceptParts, RejectParts, Remake,
-        Credit, Object, ConfirmReport, DiscardReport, OpenDrawing,
+        Credit, Object, ConfirmReport, DiscardReport, OpenDrawing, ReportNotReceived, CorrectCount, ReportLost,
+        Concede, Rule, StopJob, DropRemake, RequestReturn, NameProcessor, ClaimDamages, BackdateSending, FinishRest,
     }
     TodoKind {
         ReviewJob, AnswerCounter, Start, Finish, Send, Receive, AcknowledgeDrawing, AcknowledgeEnd,

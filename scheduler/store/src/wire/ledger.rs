@@ -62,6 +62,11 @@ structs! {
     LedgerImage => pb::LedgerImage {
         head, forks, tail, periods, totals, bills, slots, payments, disputes, unbilled, charged, accounting,
     }
+    Item => v1::LedgerItem {
+        kind, booking: booking_id, lot, operation, reference, buyer: buyer_id, member: member_id,
+        machine: machine_id, five_axis, refers_to, note, machine_s, energy_wh, carbon_g, late_s, evidence,
+        value_date,
+    }
     NewPayment => pb::NewPayment { account, amount_fen, is_received, reference, note }
     Correction => pb::Correction { booking: booking_id, operation, setup_s, run_s, reason }
     Resolution => pb::Resolution { account, entry, credit_fen, from_alliance, remaining_fen, text }
@@ -90,32 +95,6 @@ structs! {
     }
 }
 
-structs! {
-    mod item_fields, Item => v1::LedgerItem {
-        kind, booking: booking_id, lot, operation, reference, buyer: buyer_id, member: member_id,
-        machine: machine_id, five_axis, refers_to, note, machine_s, energy_wh, carbon_g, late_s, evidence,
-        value_date,
-    }
-}
-
-// Input VAT has its own kind only in messages, because `Kind` cannot grow.
-map! {
-    message "LedgerItem", Item => v1::LedgerItem,
-    |own| {
-        let mut item = item_fields::wire(own);
-        if own.is_input_vat() {
-            item.set_kind(v1::EntryKind::InputVat);
-        }
-        item
-    },
-    |mut wire| {
-        if wire.kind() == v1::EntryKind::InputVat {
-            wire.set_kind(v1::EntryKind::Compensation);
-        }
-        item_fields::read(wire)
-    }
-}
-
 variants! { Source => v1::UsageSource { Measured, Manual, Planned, Corrected, Interrupted } }
 variants! {
     ChargeKind => v1::ChargeKind {
@@ -128,7 +107,7 @@ variants! {
     Kind => v1::EntryKind {
         Machining, Transport, Reversal, CancellationFee, CancellationRefund, LateCredit, DisputeCredit, Payment,
         PaymentReversal, ScrapCredit, LostLotCredit, AmendmentFee, Compensation, Carriage, OneOffCost,
-        CreditReversal, SetOff,
+        CreditReversal, SetOff, InputVat,
     }
 }
 
@@ -194,7 +173,7 @@ fn read_account(account: v1::Account) -> Result<Account, Refusal> {
             refusal.reason,
             "account.id",
             &refusal.value,
-            refusal.typed().worded(refusal.accepted),
+            refusal.message.worded(refusal.accepted),
         )
     };
     Ok(match account.kind() {

@@ -26,6 +26,7 @@ mod indications;
 mod join;
 mod learning;
 pub mod ledger;
+mod legacy;
 mod mapped;
 mod notifications;
 mod order;
@@ -49,7 +50,6 @@ pub mod tally;
 mod tests;
 
 pub use mapped::Mapped;
-#[doc(hidden)]
 pub use own_dispatch::combined_dispatch_list;
 
 use millpool_alliance::{Format, Reason, Refusal};
@@ -89,9 +89,9 @@ fn read_format(what: &str, number: u32, known: RangeInclusive<Format>) -> Result
     })
 }
 
-/// The typed form of a sentence that this process has made with [`Message::into_sentence`].
-pub fn typed(sentence: &str) -> Option<millpool_proto::v1::TypedMessage> {
-    (!sentence.is_empty()).then(|| (&Message::of_sentence(sentence)).into())
+/// A message for translation, unless its text is empty.
+pub fn typed(message: &Message) -> Option<millpool_proto::v1::TypedMessage> {
+    (!message.english().is_empty()).then(|| message.into())
 }
 
 /// 0 on the wire means none.

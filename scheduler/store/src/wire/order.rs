@@ -1,20 +1,19 @@
 //! Orders. One table maps their fields in both directions; the modules below it convert fields whose types differ.
 
 use super::catalogue::named_class;
-use super::convert::{optional, or_default, present, unsigned};
+use super::convert::{optional, or_default, present, unless_default, unsigned};
 use super::{Mapped, narrow, required, unknown_enum};
 use millpool_alliance::details::{Details, Drawing};
 use millpool_alliance::fulfilment::OrderOptions;
 use millpool_alliance::nc_program::NcProgram;
 use millpool_alliance::program::Sha256;
-use millpool_alliance::supplies::Supplies;
 use millpool_alliance::{Operation, Order, Refusal};
 use millpool_proto::v1::{self, PauseRule};
 use std::sync::Arc;
 
 structs! {
     Order => v1::Order {
-        reference, quantity as unsigned, material, material_ids: material_ids & supplies as supplies,
+        reference, quantity as unsigned, material, material_ids, supplies as unless_default,
         route as route, size as present("order.size"),
         mass_g, release: release_s, due: due_s, deadline: deadline_s as optional, budget_fen as optional,
         excluded_plants, machines_max, wait_before_s as unsigned, outside_step_before, details as details,
@@ -47,11 +46,6 @@ map! {
     mod options, Option<Arc<OrderOptions>> => Option<v1::OrderOptions>,
     |own| own.wire(),
     |wire| Mapped::read(wire.filter(|options| *options != v1::OrderOptions::default()))
-}
-map! {
-    mod supplies, Vec<String> => (Vec<String>, Option<v1::Supplies>),
-    |own| (Supplies::default().in_ids(own), Some(Supplies::of_ids(own)).filter(|chosen| chosen.any()).wire()),
-    |(ids, chosen)| Ok(<Supplies as Mapped<v1::Supplies>>::read(chosen.unwrap_or_default())?.in_ids(&ids))
 }
 map! {
     mod route, Vec<Operation> => Vec<v1::Operation>,

@@ -1,4 +1,4 @@
-//! Outcome records and the commands of the rules for fair outcomes as messages.
+//! Outcome records as messages.
 
 use super::Mapped;
 use millpool_alliance::Refusal;
@@ -34,31 +34,10 @@ structs! {
         steps,
     }
     TakenStep => pb::TakenStep { event, action }
-    FairAct => pb::FairAct {
-        booking, action, subject, text, files, count as count, job, liable, processor, fen as fen, sent_at, wanted,
-    }
     PolicyChange => pb::PolicyChange { policy, extension, expected_revision }
+    PolicyExtension => pb::PolicyExtension { fair_outcomes, adaptive_reserves, overtime_limit_fen }
     Processor => v1::Processor { name, address, contact_name, contact_phone }
     OutcomeImage => pb::DossierImage { records: dossiers, policy }
-}
-
-map!(mod fen, Option<i64> => Option<i64>, |own| *own, |wire| Ok(wire));
-map!(mod count, Option<u32> => Option<u32>, |own| *own, |wire| Ok(wire));
-
-map! {
-    message "extension", PolicyExtension => pb::PolicyExtension,
-    |own| pb::PolicyExtension {
-        fair_outcomes: own.fair_outcomes,
-        adaptive_reserves: own.adaptive_reserves,
-        overtime_limit_fen: own.overtime_limit_fen,
-    },
-    |wire| {
-        let mut extension = PolicyExtension::default();
-        extension.fair_outcomes = wire.fair_outcomes;
-        extension.adaptive_reserves = wire.adaptive_reserves;
-        extension.overtime_limit_fen = wire.overtime_limit_fen;
-        Ok(extension)
-    }
 }
 
 variants! {
@@ -73,12 +52,6 @@ variants! {
     MarkKind => pb::MarkKind {
         EarlyCounter, Stalled, FirstArticleRejected, CreditAssumed, Returned, Redelivered, Interrupted, Discounted,
         RemakeAlone, WantsRemake, WantsCredit, BoughtBlanks,
-    }
-}
-variants! {
-    FairAction => v1::Action {
-        ReportNotReceived, CorrectCount, ReportLost, Concede, Rule, StopJob, DropRemake, RequestReturn, NameProcessor,
-        ClaimDamages, BackdateSending, FinishRest, RejectParts,
     }
 }
 variants! {

@@ -1,7 +1,7 @@
 //! Libraries and enquiries as messages.
 
 use super::Mapped;
-use super::convert::present;
+use super::convert::{or_default, present};
 use super::stored_order::{answered_order, part_order};
 use millpool_alliance::Refusal;
 use millpool_alliance::fulfilment::BookedAnswer;
@@ -19,7 +19,10 @@ structs! {
     PartsImage => pb::PartsImage { library, enquiries }
     PartName => pb::PartName { number, revision }
     NewEnquiry => pb::NewEnquiry { id, order, plants }
-    PlantAnswer => pb::PlantAnswer { enquiry, plant, work, one_off_fen, text }
+    PlantAnswer => pb::PlantAnswer { enquiry, plant, work, one_off_fen, text, terms }
+    StatedTerms => pb::StatedTerms {
+        fen_per_piece, rates as or_default, valid_days, lead_days, open_steps, derived_steps,
+    }
     AnswerImage => pb::AnswerImage { terms, conversations, last_prices }
     EnquiryTerms => pb::EnquiryTerms { enquiry, answers }
     AnswerTerms => pb::AnswerTerms { plant, lead_days, open_steps, derived_steps, quantity, is_repeat, ends_at }

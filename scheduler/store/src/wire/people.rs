@@ -67,6 +67,6 @@ pub fn person(state: &State, p: &Person, now: i64) -> v1::Person {
 /// Reads a company's id from `field`.
 pub fn read_company(field: &str, id: &str) -> Result<PrincipalId, Refusal> {
     PrincipalId::parse(id).map_err(|refusal| {
-        Refusal::of_field(refusal.reason, field, id, refusal.typed().worded(refusal.accepted))
+        Refusal::of_field(refusal.reason, field, id, refusal.message.worded(refusal.accepted))
     })
 }

@@ -2,8 +2,8 @@
 
 use super::Mapped;
 use millpool_alliance::reports::{
-    Aftermath, CountSource, CountedReport, FinalCount, MovedStep, PendingCount, PlannedStart, RefusedReport,
-    ReportImage, StepTimes,
+    Aftermath, CountSource, FinalCount, MovedStep, PendingCount, PlannedStart, RefusedReport, ReportImage,
+    StepTimes,
 };
 use millpool_alliance::{DisturbanceKind, Refusal};
 use millpool_proto::state::v1 as pb;
@@ -21,7 +21,6 @@ structs! {
     Aftermath => pb::Aftermath { at: at_s, kind as cause, steps, own_orders_saved }
     MovedStep => v1::MovedStep { lot: booking_id, operation, from, to, was_at_risk, is_at_risk }
     PlannedStart => v1::PlannedStart { machine: machine_id, start: start_s }
-    CountedReport => pb::CountedReport { plant: plant_id, outbox: outbox_id, events, sources }
     FinalCount => pb::FinalCount { booking: booking_id, operation, source }
     PendingCount => pb::PendingCount { booking: booking_id, machine: machine_id, seq, source }
     RefusedReport => pb::RefusedReport { plant: plant_id, outbox: outbox_id, seq, reason }

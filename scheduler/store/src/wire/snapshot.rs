@@ -3,13 +3,13 @@
 //! A new table needs only its name in `head`. Large tables are left out of that message and appended by [`encode`].
 
 use super::convert::{known_format, or_default, present, unless_default};
-use super::{Mapped, answer};
+use super::{Mapped, answer, legacy};
 use crate::encoded::take_field;
 use millpool_alliance::fulfilment::{FulfilmentImage, Traveller};
 use millpool_alliance::ledger::LedgerImage;
 use millpool_alliance::parts::PartsImage;
 use millpool_alliance::state::{Agent, Image, Optimisation, Outbox};
-use millpool_alliance::{Booking, Format, PlantId, Reason, Refusal, Restoration};
+use millpool_alliance::{Booking, Feature, Format, PlantId, Reason, Refusal, Restoration};
 use millpool_messages::msg;
 use millpool_proto::{state::v1 as pb, v1};
 use prost::Message as _;
@@ -27,6 +27,10 @@ structs! {
         access as unless_default, learning as unless_default, fulfilment as without_travellers,
         parts as appended_parts, join_tickets, notifications, cursors, warnings, ledger as without_bills,
         sessions_given, sessions, accounts, tallies, silences,
+        own as unless_default, holidays as unless_default, vat as unless_default, slots as unless_default,
+        outcomes as unless_default, overtime as unless_default, risks as unless_default, supplies as unless_default,
+        reminders as unless_default, agreements as unless_default, feeds as unless_default, reports as unless_default,
+        indications as unless_default, enquiry_terms as unless_default, bids as unless_default,
     }
 }
 structs! {
@@ -77,7 +81,12 @@ functions! {
 
 /// The state's bytes.
 pub fn encode(image: &Image) -> Vec<u8> {
-    let mut bytes = head::wire(image).encode_to_vec();
+    let mut head = head::wire(image);
+    if !image.format.has(Feature::FlatLayout) {
+        legacy::pack_tables(&mut head);
+    }
+
+    let mut bytes = head.encode_to_vec();
     // Protobuf merges concatenated messages, so each chunk is a `State` with only these rows.
     macro_rules! append {
         ($table:ident $(.$inner:ident)?, $write:path) => {
@@ -101,10 +110,6 @@ pub fn encode(image: &Image) -> Vec<u8> {
 
 /// Reads a state of a format up to `newest`. What is not understood is an error, never a guess.
 pub fn decode(mut bytes: &[u8], newest: Format) -> Result<Image, Refusal> {
-    let broken = |e: prost::DecodeError| {
-        Refusal::new(Reason::InvalidField, msg!("stored-snapshot-invalid", "snapshot: {e}", e))
-    };
-
     // Travellers are most of a state, so each chunk's messages are freed before the next is read.
     let mut state = pb::State::default();
     let mut chunks: Vec<Result<Vec<Arc<Traveller>>, Refusal>> = Vec::new();
@@ -115,12 +120,25 @@ pub fn decode(mut bytes: &[u8], newest: Format) -> Result<Image, Refusal> {
         }
     }
 
+    legacy::unpack_tables(&mut state);
+
     // An unknown format explains a bad chunk, so it is reported first.
     let mut image = head::read(state, newest)?;
     for chunk in chunks {
         image.fulfilment.travellers.extend(chunk?);
     }
+
+    if !image.own.is_consistent() {
+        return Err(broken("own plans do not match their orders"));
+    }
     Ok(image)
+}
+
+fn broken(cause: impl std::fmt::Display) -> Refusal {
+    Refusal::new(
+        Reason::InvalidField,
+        msg!("stored-snapshot-invalid", "snapshot: {e}", e = cause.to_string()),
+    )
 }
 
 /// Takes the first field off a message, or everything if its end is unknown.

@@ -10,7 +10,6 @@ use std::path::{Path, PathBuf};
 /// These are not inverted here, so try that by hand when you add a row.
 const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
     // Queries, which change neither an outcome nor the state.
-    ("fair/steps.rs", "fair_actions", "a_refused_step_says_what_can_be_done_instead"),
     ("rules/acts.rs", "open_steps", "a_refused_step_says_what_can_be_done_instead"),
     ("fair/views.rs", "expected_fen", "both_sides_expect_a_one_off_cost_once"),
     ("fair/views.rs", "pieces_to_work", "a_plant_is_to_make_only_the_pieces_that_it_has_counted"),

@@ -77,7 +77,7 @@ impl State {
 
     /// Whether a lot's charges wait for its delivery.
     pub(super) fn is_undelivered(&self, id: BookingId) -> bool {
-        let lot = self.bookings().get(&id).filter(|lot| lot.order.supplies().delivery);
+        let lot = self.bookings().get(&id).filter(|lot| lot.order.supplies.delivery);
         lot.is_some_and(|lot| {
             self.has(Feature::DeliveryDecides)
                 && self.fulfilment.written_off != Some(id)
@@ -95,14 +95,12 @@ impl State {
     }
 
     /// The lots that their buyers still wait for: the open ones, and finished ones that are yet to be sent.
-    #[doc(hidden)]
     pub fn awaited_lots(&self) -> impl Iterator<Item = &Arc<Booking>> {
         let unsent = self.fulfilment.unsent.keys().filter_map(|id| self.bookings().get(id));
         self.open_bookings().chain(unsent.filter(|lot| !lot.is_open() && self.awaits_dispatch(lot)))
     }
 
     /// Whether a buyer has to fear for a lot's promise. With delivery, that is for the arrival.
-    #[doc(hidden)]
     pub fn is_in_doubt(&self, lot: &Booking, now: i64) -> bool {
         self.is_behind(lot, now) || self.arrival_late_s(lot, now) > Some(0)
     }
@@ -120,7 +118,6 @@ impl State {
     }
 
     /// By how much a lot that is still awaited misses its promise, by the plan or the clock.
-    #[doc(hidden)]
     pub fn late_s(&self, lot: &Booking, now: i64) -> i64 {
         if let Some(late_s) = self.arrival_late_s(lot, now) {
             return late_s;

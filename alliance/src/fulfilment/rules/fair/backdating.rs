@@ -26,12 +26,7 @@ impl State {
         is_open.then_some(sides)
     }
 
-    pub(super) fn claim_sending(
-        &mut self,
-        t: &mut Traveller,
-        x: usize,
-        act: &FairAct,
-    ) -> Result<(), Refusal> {
+    pub(super) fn claim_sending(&mut self, t: &mut Traveller, x: usize, act: &Act) -> Result<(), Refusal> {
         let leg = &t.transfers[x];
         // The finish may have been reported late too.
         let made_at = waiting::finished_before(self.booking(&leg.lot)?, leg.operation());

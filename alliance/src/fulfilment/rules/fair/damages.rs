@@ -67,9 +67,9 @@ impl State {
         &mut self,
         t: &mut Traveller,
         claimant: &Account,
-        act: &FairAct,
+        act: &Act,
     ) -> Result<(), Refusal> {
-        within("amount_fen", act.fen.unwrap_or(0), 1, AMOUNT_MAX_FEN)?;
+        within("amount_fen", act.damages_fen.unwrap_or(0), 1, AMOUNT_MAX_FEN)?;
 
         if let Some(sides) = self.damages_sides(t, claimant, act.subject) {
             self.open_claim(t, act, DisagreementKind::Damages, sides);

@@ -289,7 +289,7 @@ impl State {
     }
 
     /// Ends a disagreement by an operator's count, or corrects an earlier outcome.
-    pub(super) fn rule(&mut self, t: &mut Traveller, subject: Subject, act: &FairAct) -> Result<(), Refusal> {
+    pub(super) fn rule(&mut self, t: &mut Traveller, subject: Subject, act: &Act) -> Result<(), Refusal> {
         if !self.is_rulable(t, subject, act.subject) {
             return Err(party_claims::missing_award());
         }

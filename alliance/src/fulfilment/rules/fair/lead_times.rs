@@ -24,7 +24,6 @@ fn count_back(open: &Windows, from: i64, until: i64, work_s: i64) -> Option<i64>
     None
 }
 
-#[doc(hidden)]
 impl State {
     /// When the plant of an operation must have finished its job; None if it stated no lead time.
     /// Delays of the buyer or of an earlier plant move that time.

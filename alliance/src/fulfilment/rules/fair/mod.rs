@@ -54,12 +54,6 @@ use faults::{Fault, fault};
 
 impl State {
     /// The outcome record of a lot's booking.
-    pub fn dossier(&self, lot: BookingId) -> Option<&Arc<Dossier>> {
-        self.outcome_record(lot)
-    }
-
-    /// The same under its standard name, which our code uses.
-    #[doc(hidden)]
     pub fn outcome_record(&self, lot: BookingId) -> Option<&Arc<OutcomeRecord>> {
         self.outcomes.records.get(&lot.whole())
     }

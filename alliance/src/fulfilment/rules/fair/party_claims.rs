@@ -51,13 +51,7 @@ impl State {
             && earlier.all(|claim| claim.liable.is_none())
     }
 
-    pub(super) fn open_claim(
-        &mut self,
-        t: &mut Traveller,
-        act: &FairAct,
-        kind: DisagreementKind,
-        sides: Sides,
-    ) {
+    pub(super) fn open_claim(&mut self, t: &mut Traveller, act: &Act, kind: DisagreementKind, sides: Sides) {
         let Sides { lot, claimant, respondent } = sides;
         let is_escalated = respondent == Account::Fee;
         let plant = plant_in(t, act.subject, &respondent);
@@ -69,7 +63,7 @@ impl State {
             kind,
             claimant,
             respondent,
-            fen: act.fen.filter(|_| is_damages).unwrap_or(0),
+            fen: act.damages_fen.filter(|_| is_damages).unwrap_or(0),
             sent_at: if is_damages { 0 } else { act.sent_at },
             opened_at: self.now,
             answer_by: if is_escalated { self.now } else { answer_by },
@@ -102,14 +96,16 @@ impl State {
     }
 
     /// The index of the claim that a step answers: the open one, or the last damages if a ruling states an amount.
-    pub(super) fn answered_claim(&self, act: &FairAct) -> Option<usize> {
+    pub(super) fn answered_claim(&self, act: &Act) -> Option<usize> {
         let outcome = self.record_of(act.booking);
 
         match (act.action, outcome.open_claim(act.subject)) {
-            (FairAction::Concede | FairAction::Rule, Some(open)) => {
+            (Action::Concede | Action::Rule, Some(open)) => {
                 outcome.claims.iter().position(|claim| claim == open)
             }
-            (FairAction::Rule, None) if act.fen.is_some() => self.correctable_claim(act.booking, act.subject),
+            (Action::Rule, None) if act.damages_fen.is_some() => {
+                self.correctable_claim(act.booking, act.subject)
+            }
             _ => None,
         }
     }
@@ -128,11 +124,11 @@ impl State {
         t: &mut Traveller,
         index: usize,
         party: &Account,
-        act: &FairAct,
+        act: &Act,
     ) -> Result<(), Refusal> {
         let was = self.record_of(t.booking).claims[index].clone();
         let mut claim = PartyClaim { settled_at: self.now, ..was.clone() };
-        if act.action == FairAction::Rule {
+        if act.action == Action::Rule {
             apply_ruling(&mut claim, act)?;
         } else if *party == claim.respondent {
             claim.awarded_fen = claim.fen;
@@ -187,9 +183,9 @@ impl State {
     }
 }
 
-fn apply_ruling(claim: &mut PartyClaim, act: &FairAct) -> Result<(), Refusal> {
+fn apply_ruling(claim: &mut PartyClaim, act: &Act) -> Result<(), Refusal> {
     let is_granted = if claim.kind == DisagreementKind::Damages {
-        claim.awarded_fen = act.fen.ok_or_else(missing_award)?;
+        claim.awarded_fen = act.damages_fen.ok_or_else(missing_award)?;
         within("award_fen", claim.awarded_fen, 0, claim.fen)?;
         claim.awarded_fen > 0
     } else {

@@ -8,7 +8,6 @@ use crate::ledger::Source;
 impl State {
     /// The pieces that a finished job can still add. They must catch up before the next plant finishes, and before a remake
     /// has started.
-    #[doc(hidden)]
     pub fn pieces_late(&self, t: &Traveller, job: &Job) -> u32 {
         let is_finished = job.stage == JobStage::Finished && self.applies(BookingRule::LatePieces, job.lot);
         let Some(lot) = self.bookings().get(&job.lot).filter(|_| is_finished) else { return 0 };

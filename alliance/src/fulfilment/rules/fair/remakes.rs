@@ -6,21 +6,19 @@ use crate::orders::arrange::Layout;
 
 impl State {
     /// Whether the buyer can say with a rejection which remedy it wants.
-    #[doc(hidden)]
     pub fn allows_wanted_remedy(&self, lot: BookingId) -> bool {
         self.applies(BookingRule::OwedRemakes, lot)
     }
 
     /// Rejects parts, and binds the plant to one remedy.
-    pub(super) fn reject_for_remedy(&mut self, caller: &Caller, act: &FairAct) -> Result<(), Refusal> {
-        let rejection = Act {
-            text: act.text.clone(),
-            files: act.files.clone(),
-            pieces: act.count.unwrap_or(0),
-            job: act.job,
-            ..Act::new(act.booking, Action::RejectParts, act.subject)
-        };
-        self.act(caller, &rejection, &Layout::default(), None)?;
+    pub(in crate::fulfilment::rules) fn reject_for_remedy(
+        &mut self,
+        caller: &Caller,
+        act: &Act,
+    ) -> Result<(), Refusal> {
+        self.require(Feature::Claims, "wanted_remedy")?;
+        let rejection = Act { pieces: act.count.unwrap_or(act.pieces), ..act.clone() };
+        self.take_normal_step(caller, &rejection, &Layout::default())?;
 
         let kind = match act.wanted.filter(|_| self.allows_wanted_remedy(act.booking)) {
             Some(Remedy::Remake) => MarkKind::WantsRemake,
@@ -41,7 +39,6 @@ impl State {
     }
 
     /// Whether a rejection's remake has yet to be booked.
-    #[doc(hidden)]
     pub fn is_remake_owed(&self, rejection: &Rejection) -> bool {
         self.applies(BookingRule::OwedRemakes, rejection.lot)
             && rejection.remedy == Some(Remedy::Remake)
@@ -49,7 +46,6 @@ impl State {
     }
 
     /// The bookings whose remake waits only for a place in the plan.
-    #[doc(hidden)]
     pub fn owed_remakes(&self) -> Vec<BookingId> {
         self.todos(&Account::Fee)
             .filter(|todo| todo.kind == TodoKind::ResolveShort)

@@ -12,7 +12,7 @@ pub(super) fn check_count(field: &str, count: u32, least: u32, most: u32) -> Res
 }
 
 /// The count that a step needs.
-pub(super) fn counted(act: &FairAct) -> Result<u32, Refusal> {
+pub(super) fn counted(act: &Act) -> Result<u32, Refusal> {
     let accepted = || msg!("accepted-count", "a number of pieces; this step needs one");
     act.count.ok_or_else(|| Refusal::of_field(Reason::InvalidField, "count", "", accepted()))
 }
@@ -350,12 +350,7 @@ impl State {
             && (buyer_sends(&lot.order) || lot.is_remake || is_restarted || t.last_sent(lot.id).is_some())
     }
 
-    pub(super) fn name_processor(
-        &mut self,
-        t: &mut Traveller,
-        x: usize,
-        act: &FairAct,
-    ) -> Result<(), Refusal> {
+    pub(super) fn name_processor(&mut self, t: &mut Traveller, x: usize, act: &Act) -> Result<(), Refusal> {
         let processor = act.processor.clone().unwrap_or_default();
         lines("processor.name", &processor.name, 1, 100)?;
         text("processor.name", &processor.name, 1, 100)?;

@@ -1,7 +1,7 @@
 //! The steps of the fair rules: who may take which, what it does, what silence does, and the lines that ask for it.
 
 use super::super::access::{Denial, require};
-use super::super::acts::{Words, check_words};
+use super::super::acts::Words;
 use super::super::todos::Lines;
 use super::shipments::counted;
 use super::stopping::Excuse;
@@ -10,50 +10,28 @@ use crate::capacity::registry::Role;
 use crate::fulfilment::TakenStep;
 use crate::orders::arrange::Layout;
 
-impl FairAct {
+impl Act {
     /// The feature that has the step and its arguments.
     fn feature(&self) -> Feature {
-        use FairAction::*;
+        use Action::*;
 
-        let is_later = matches!(self.action, ClaimDamages | BackdateSending | FinishRest | RejectParts)
-            || self.fen.is_some()
+        let is_later = matches!(self.action, ClaimDamages | BackdateSending | FinishRest)
+            || self.damages_fen.is_some()
             || self.sent_at != 0
             || self.wanted.is_some();
         if is_later { Feature::Claims } else { Feature::FairOutcomes }
     }
-
-    /// Refuses text and files that are missing or break a limit.
-    pub fn check(&self) -> Result<(), Refusal> {
-        let needs_text = matches!(
-            self.action,
-            FairAction::ReportLost | FairAction::Rule | FairAction::StopJob | FairAction::ClaimDamages
-        );
-        check_words(Feature::FairOutcomes.since(), &self.text, needs_text, &self.files, false)
-    }
 }
 
 impl State {
-    /// What a party can do with a subject now, besides its [`State::actions`].
-    pub fn fair_actions(&self, t: &Traveller, party: &Party, id: u32) -> Vec<FairAction> {
-        let (Regime::Current | Regime::FairOnly) = self.regime(t.booking) else { return Vec::new() };
-
-        let Some(subject) = t.subject(id).filter(|_| party.sees(t, id)) else {
-            return Vec::new();
-        };
-        let is_open = |action: &FairAction| {
-            self.viewer().allow(action.duties()) && self.permit_new(t, party, *action, (subject, id)).is_ok()
-        };
-        FairAction::ALL.iter().copied().filter(is_open).collect()
-    }
-
-    fn permit_new(
+    pub(in crate::fulfilment::rules) fn permit_exception(
         &self,
         t: &Traveller,
         party: &Party,
-        action: FairAction,
+        action: Action,
         (subject, id): (Subject, u32),
     ) -> Result<(), Denial> {
-        use FairAction::*;
+        use Action::*;
         require(matches!(party.role, Role::Buyer | Role::Member | Role::Operator), Denial::OtherParty)?;
         let outcome = self.outcome_record(t.booking).ok_or(Denial::BasicRules)?;
         let lot = |id| self.bookings().get(&id).ok_or(Denial::Unknown);
@@ -122,11 +100,11 @@ impl State {
         &self,
         t: &Traveller,
         party: &Party,
-        action: FairAction,
+        action: Action,
         leg: &Transfer,
     ) -> Result<(), Denial> {
         let is_open = match action {
-            FairAction::ReportNotReceived => {
+            Action::ReportNotReceived => {
                 party.acts_for(&leg.to.keeper)?;
                 let lot = self.bookings().get(&leg.lot).ok_or(Denial::Unknown)?;
                 let is_due = || {
@@ -141,7 +119,7 @@ impl State {
                 require(leg.sent_at != 0 || is_due(), Denial::TooEarly)?;
                 (leg.received_at == 0 || leg.is_receipt_implied) && !self.is_receipt_proven(t, leg)
             }
-            FairAction::CorrectCount => {
+            Action::CorrectCount => {
                 party.acts_for(&leg.to.keeper).or(party.acts_for(&leg.from.keeper))?;
                 require(leg.sent_at != 0, Denial::TooEarly)?;
                 if corrects_receipt(party, leg) {
@@ -150,17 +128,17 @@ impl State {
                     self.may_correct_sent(t, leg)
                 }
             }
-            FairAction::ReportLost => {
+            Action::ReportLost => {
                 party.acts_for(&leg.from.keeper)?;
                 require(leg.ready_at != 0, Denial::TooEarly)?;
                 leg.sent_at == 0 && !leg.from.is_buyer()
             }
-            FairAction::BackdateSending => {
+            Action::BackdateSending => {
                 party.acts_for(&leg.from.keeper)?;
                 require(leg.sent_at != 0, Denial::TooEarly)?;
                 self.backdating_sides(leg).is_some()
             }
-            FairAction::NameProcessor => {
+            Action::NameProcessor => {
                 let outside = [&leg.to, &leg.from].into_iter().find(|stop| !stop.outside_step.is_empty());
                 party.acts_for(&outside.ok_or(Denial::OtherSubject)?.keeper)?;
                 leg.received_at == 0
@@ -190,7 +168,7 @@ impl State {
         }
     }
 
-    /// Whether a released action is permitted, where the fair rules differ; None where they do not.
+    /// Whether a normal step is permitted, where the fair rules differ; None where they do not.
     pub(in crate::fulfilment::rules) fn permit_fair(
         &self,
         t: &Traveller,
@@ -281,7 +259,7 @@ impl State {
         sent.or_else(unsent)
     }
 
-    /// Applies a permitted, released action.
+    /// Applies a permitted, normal step.
     pub(in crate::fulfilment) fn take_fair_step(
         &mut self,
         t: &mut Traveller,
@@ -324,42 +302,41 @@ impl State {
         }
     }
 
-    /// The step that a released action stands for when its subject is further on: declining a running job stops it.
-    /// Clients are offered the newer name.
-    pub(crate) fn as_fair_act(&self, act: &Act) -> Option<FairAct> {
+    /// The stop that declining a running job amounts to.
+    pub(in crate::fulfilment::rules) fn as_stop(&self, act: &Act) -> Option<Act> {
         let t = self.fair_traveller(act.booking)?;
-        let action = match (t.subject(act.subject)?, act.action) {
-            (Subject::Job(j), Action::DeclineJob) if t.jobs[j].stage == JobStage::Running => {
-                FairAction::StopJob
-            }
-            _ => return None,
-        };
-        let (text, files, count) =
-            (act.text.clone(), act.files.clone(), (act.pieces > 0).then_some(act.pieces));
-        Some(FairAct { text, files, count, ..FairAct::new(act.booking, action, act.subject) })
+        let is_running = t.job(act.subject)?.stage == JobStage::Running;
+
+        (act.action == Action::DeclineJob && is_running).then(|| Act {
+            text: act.text.clone(),
+            files: act.files.clone(),
+            count: (act.pieces > 0).then_some(act.pieces),
+            ..Act::new(act.booking, Action::StopJob, act.subject)
+        })
     }
 
-    pub(crate) fn act_fairly(&mut self, caller: &Caller, act: &FairAct) -> Result<(), Refusal> {
+    pub(in crate::fulfilment::rules) fn take_exception(
+        &mut self,
+        caller: &Caller,
+        act: &Act,
+    ) -> Result<(), Refusal> {
         self.require(act.feature(), "this step")?;
-        if act.action == FairAction::RejectParts {
-            return self.reject_for_remedy(caller, act);
-        }
 
         let words = Words { action: None, text: &act.text, files: &act.files };
         let permit = |state: &State, t: &Traveller, party: &Party, subject| {
-            state.permit_new(t, party, act.action, (subject, act.subject))
+            state.permit_exception(t, party, act.action, (subject, act.subject))
         };
         self.take(caller, (act.booking, act.subject), words, permit, |state, t, party, subject| {
-            act.check()?;
+            act.check_in(state.format)?;
             let first = t.timeline.len();
-            state.apply_fair_act(t, party, subject, act)?;
+            state.apply_exception(t, party, subject, act)?;
             state.note_step(t, first, act.action);
             Ok(())
         })
     }
 
     /// Records the step behind the event at `index`, and forgets those whose events are gone.
-    fn note_step(&mut self, t: &Traveller, index: usize, action: FairAction) {
+    fn note_step(&mut self, t: &Traveller, index: usize, action: Action) {
         let Some(event) = t.timeline.get(index).filter(|_| self.has(Feature::NamedSteps)) else { return };
 
         let steps = &mut self.record_mut(t.booking).steps;
@@ -367,31 +344,31 @@ impl State {
         steps.push(TakenStep { event: event.number, action });
     }
 
-    fn apply_fair_act(
+    fn apply_exception(
         &mut self,
         t: &mut Traveller,
         party: &Party,
         subject: Subject,
-        act: &FairAct,
+        act: &Act,
     ) -> Result<(), Refusal> {
         if let Some(index) = self.answered_claim(act) {
             return self.answer_claim(t, index, &party.account, act);
         }
 
         match (subject, act.action) {
-            (_, FairAction::ClaimDamages) => self.claim_damages(t, &party.account, act),
-            (Subject::Transfer(x), FairAction::BackdateSending) => self.claim_sending(t, x, act),
-            (Subject::Job(j), FairAction::FinishRest) => self.finish_rest(t, j, counted(act)?),
-            (_, FairAction::Concede) => self.concede(t, &party.account, subject, act.subject),
-            (_, FairAction::Rule) => self.rule(t, subject, act),
-            (Subject::Transfer(x), FairAction::ReportNotReceived) => self.count_arrival(t, x, "count", 0),
-            (Subject::Transfer(x), FairAction::ReportLost) => self.report_lost(t, x, counted(act)?),
-            (Subject::Transfer(x), FairAction::NameProcessor) => self.name_processor(t, x, act),
+            (_, Action::ClaimDamages) => self.claim_damages(t, &party.account, act),
+            (Subject::Transfer(x), Action::BackdateSending) => self.claim_sending(t, x, act),
+            (Subject::Job(j), Action::FinishRest) => self.finish_rest(t, j, counted(act)?),
+            (_, Action::Concede) => self.concede(t, &party.account, subject, act.subject),
+            (_, Action::Rule) => self.rule(t, subject, act),
+            (Subject::Transfer(x), Action::ReportNotReceived) => self.count_arrival(t, x, "count", 0),
+            (Subject::Transfer(x), Action::ReportLost) => self.report_lost(t, x, counted(act)?),
+            (Subject::Transfer(x), Action::NameProcessor) => self.name_processor(t, x, act),
             (Subject::Transfer(x), _) if corrects_receipt(party, &t.transfers[x]) => {
                 self.count_arrival(t, x, "count", counted(act)?)
             }
             (Subject::Transfer(x), _) => self.correct_sent(t, x, counted(act)?),
-            (Subject::Job(j), FairAction::CorrectCount) => self.claim_pieces(t, j, counted(act)?),
+            (Subject::Job(j), Action::CorrectCount) => self.claim_pieces(t, j, counted(act)?),
             (Subject::Job(j), _) if party.account.is_buyer() => self.stop_for_buyer(t, j, act.count),
             (Subject::Job(j), _) => self.stop_job(t, j, act.count, false),
             (Subject::Lot(id), _) => self.drop_remake(

@@ -95,7 +95,7 @@ impl State {
         // A company that no longer supplies the material keeps its blanks.
         let supplier = stock
             .first()
-            .filter(|_| k == 0 && lot.order.supplies().material)
+            .filter(|_| k == 0 && lot.order.supplies.material)
             .map(|held| held.stop.keeper.clone());
         let counts = |leg: &&Transfer| supplier.as_ref().is_none_or(|keeper| leg.from.keeper == *keeper);
         for leg in
@@ -294,7 +294,7 @@ impl State {
                 && old.order.outside_step_before == first.order.outside_step_before
         });
         if !is_same && t.last_sent(old.id).is_some() {
-            let held = if old.order.supplies().material { Vec::new() } else { self.stock(t, old, 0) };
+            let held = if old.order.supplies.material { Vec::new() } else { self.stock(t, old, 0) };
             self.close_account(t, old.id, held);
         }
         let keeps_causes = self.bookings().get(&old.id).is_some_and(|new| {

@@ -7,7 +7,6 @@ use crate::schedule::rules::conflict;
 
 impl State {
     /// The most sub-lots that a repair may make of a lot. A plant's own times or one-off cost were agreed for the whole lot.
-    #[doc(hidden)]
     pub fn sub_lots_max(&self, lot: &Booking) -> i64 {
         let Some(traveller) = self.fair_traveller(lot.id) else { return 1 };
         let has_own_terms = |job: &Job| {

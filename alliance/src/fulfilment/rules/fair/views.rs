@@ -2,8 +2,9 @@
 
 use super::*;
 
-/// How far an order is. The API documents each.
+/// How far an order is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the API's enumeration of the same name documents each variant")]
 pub enum OrderStage {
     InProduction,
     InDelivery,
@@ -38,7 +39,6 @@ impl State {
 
     /// Whether a booking is shown by the fair rules. A watch may show one that has been purged since, and then only the policy
     /// says which rules it had.
-    #[doc(hidden)]
     pub fn is_shown_as_fair(&self, lot: BookingId) -> bool {
         match self.bookings().get(&lot.whole()) {
             Some(_) => self.is_fair(lot),

@@ -153,7 +153,7 @@ impl State {
     fn supply_lines(&self, lot: &Booking, bill: &LotBill) -> Vec<Line> {
         let mut lines = self.left_delivery_lines(lot);
 
-        for supply in SUPPLIES.iter().filter(|_| lot.order.supplies().any()) {
+        for supply in SUPPLIES.iter().filter(|_| lot.order.supplies.any()) {
             let mut promised_fen = (supply.fen)(&self.promised_supplies(lot));
             for (k, work) in bill.works.iter().enumerate() {
                 let fen = (supply.fen)(&self.agreed_supplies(lot, k));

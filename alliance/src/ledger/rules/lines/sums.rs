@@ -73,7 +73,6 @@ impl State {
     /// The most that a completed booking costs for its good pieces; None if it has no lines.
     ///
     /// A watch passes the lots of an earlier revision, so the promised price is taken from them.
-    #[doc(hidden)]
     pub fn delivered_fen(&self, whole: Whole<'_>) -> Option<i64> {
         let id = whole.first.id;
         self.price_lines(id)?;

@@ -7,7 +7,7 @@ use super::*;
 fn a_delivery_of_nothing_costs_the_buyer_nothing() {
     let mut shop = supplied(&["a"]);
     shop.make(0);
-    shop.step("a", FairAction::ReportLost, shop.leg(Cargo::Parts), Some(20)).unwrap();
+    shop.step("a", Action::ReportLost, shop.leg(Cargo::Parts), Some(20)).unwrap();
 
     assert_eq!(shop.fen(["bo", "a"]), [0, 0]);
 }

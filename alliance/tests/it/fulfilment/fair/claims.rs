@@ -1,24 +1,24 @@
 //! Claims to damages, and backdated sendings.
 
 use super::*;
-use FairAction::*;
+use Action::*;
 use std::convert::identity;
 
 impl Shop {
     pub(super) fn for_amount(
         &mut self,
         name: &str,
-        action: FairAction,
+        action: Action,
         subject: u32,
         fen: i64,
     ) -> Result<(), Refusal> {
-        let act = FairAct { text: "why".into(), fen: Some(fen), ..FairAct::new(self.id, action, subject) };
-        self.run(name, Command::of_fair_act(act))
+        let act = Act { text: "why".into(), damages_fen: Some(fen), ..Act::new(self.id, action, subject) };
+        self.run(name, Command::act(act))
     }
 
     fn backdate(&mut self, name: &str, subject: u32, sent_at: i64) -> Result<(), Refusal> {
-        let act = FairAct { sent_at, ..FairAct::new(self.id, BackdateSending, subject) };
-        self.run(name, Command::of_fair_act(act))
+        let act = Act { sent_at, ..Act::new(self.id, BackdateSending, subject) };
+        self.run(name, Command::act(act))
     }
 }
 
@@ -68,7 +68,7 @@ fn a_sender_gets_its_cost_back_if_a_restarted_lot_turns_up_at_the_receiver() {
     let mut shop = booked(identity, &["a", "c"]);
     shop.make(0);
     let leg = shop.leg(Cargo::Workpieces);
-    shop.count("a", Action::Send, leg, 0).unwrap();
+    shop.count("a", Send, leg, 0).unwrap();
     shop.step("c", ReportNotReceived, leg, None).unwrap();
     shop.step("a", Concede, leg, None).unwrap();
     assert_eq!(shop.fen(["bo", "a", "c"]), [0; 3]);
@@ -85,7 +85,7 @@ fn a_confirmed_sending_costs_what_a_timely_report_would_have() {
         let mut shop = booked(identity, &["a", "c"]);
         shop.make(0);
         if is_reported {
-            shop.answer("a", TodoKind::Send, Action::Send);
+            shop.answer("a", TodoKind::Send, Send);
         }
         shop.wait(9 * DAY);
         shop.make_now("c", 1, 20);
@@ -116,7 +116,7 @@ fn a_dispatch_that_was_only_reported_late_earns_no_credit() {
     shop.make(0);
     shop.wait(4 * DAY);
     let leg = shop.leg(Cargo::Parts);
-    shop.count("c", Action::Send, leg, 0).unwrap();
+    shop.count("c", Send, leg, 0).unwrap();
     assert!(shop.fen(["c"])[0] < 12_000);
 
     shop.backdate("c", leg, MONDAY + 8 * HOUR).unwrap();

@@ -471,7 +471,7 @@ fn random_line(dice: &mut Dice) -> Order {
 /// Changes a booking at random. Returns whether it has only been cancelled, or left alone.
 fn disturb(shop: &mut Shop, dice: &mut Dice) -> bool {
     let Some((plant, start, _)) = shop.alliance.place(&shop.id, 0) else { return true };
-    let supplies = shop.alliance.booking(&shop.id).order.supplies();
+    let supplies = shop.alliance.booking(&shop.id).order.supplies;
 
     match dice.below(4) {
         0 => shop.amend(random_line(dice).with_supplies(supplies), Layout::default()).unwrap(),
@@ -507,7 +507,7 @@ fn every_trip_of_a_purchase_earns_its_minimum() {
         for id in (1..=6).map(BookingId::numbered) {
             let Some((plant, ..)) = shop.alliance.place(&id, 0) else { continue };
             let lot = shop.alliance.booking(&id);
-            if lot.order.supplies().delivery {
+            if lot.order.supplies.delivery {
                 trips.insert((plant.clone(), lot.order.details.is_some(), lot.promise.by > THURSDAY));
             }
             made.push(plant);

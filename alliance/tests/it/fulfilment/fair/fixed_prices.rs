@@ -9,7 +9,7 @@ impl Shop {
     fn propose(&mut self, name: &str, job: u32, one_off_fen: i64, fen_per_piece: i64) -> Result<(), Refusal> {
         let act =
             Act { text: "why".into(), amount_fen: one_off_fen, ..Act::new(self.id, Action::Counter, job) };
-        self.run(name, Command::Fulfil(Fulfil::Act(act, Layout::default()).into()).at_price(fen_per_piece))
+        self.run(name, Command::act(Act { fen_per_piece, ..act }))
     }
 
     /// Counters and approves. The signed maximum must change by what the buyer was shown.

@@ -114,7 +114,7 @@ fn a_stopped_job_is_paid_the_supplies_of_its_finished_pieces() {
     shop.until(MONDAY + 6 * HOUR);
     shop.report("c", started(&shop.id, 0)).unwrap();
     shop.wait(15 * 60);
-    shop.step("c", FairAction::StopJob, shop.job("c").id, Some(5)).unwrap();
+    shop.step("c", Action::StopJob, shop.job("c").id, Some(5)).unwrap();
     assert_eq!(shop.fen(["bo", "c"]), [39_000 / 4; 2]);
     shop.id = shop.id.with_lot(1);
     shop.repair(shop.id, 0, &["a"]);

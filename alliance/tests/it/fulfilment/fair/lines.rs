@@ -233,7 +233,7 @@ fn a_buyer_pays_for_no_material_of_a_lot_that_was_scrapped() {
 fn supplies_and_their_refunds_are_income_of_their_machine() {
     let mut shop = supplied(&["a"]);
     shop.make(0);
-    shop.step("a", FairAction::ReportLost, shop.leg(Cargo::Parts), Some(2)).unwrap();
+    shop.step("a", Action::ReportLost, shop.leg(Cargo::Parts), Some(2)).unwrap();
     shop.answer("a", TodoKind::Send, Action::Send);
 
     assert_eq!(shop.machine_income_fen("a"), 28_800);
@@ -270,8 +270,8 @@ fn pieces_that_are_claimed_after_a_cancellation_are_paid_with_their_material() {
     shop.cancel("bo").unwrap();
 
     let job = shop.t().jobs[0].id;
-    shop.step("a", FairAction::CorrectCount, job, Some(10)).unwrap();
-    shop.step("bo", FairAction::Concede, job, None).unwrap();
+    shop.step("a", Action::CorrectCount, job, Some(10)).unwrap();
+    shop.step("bo", Action::Concede, job, None).unwrap();
     assert_eq!(shop.fen(["bo", "a"]), [4500 + 10_000; 2]);
 }
 

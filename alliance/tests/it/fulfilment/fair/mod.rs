@@ -59,15 +59,9 @@ fn booked(edit: fn(Order) -> Order, plants: &[&str]) -> Shop {
 }
 
 impl Shop {
-    fn step(
-        &mut self,
-        name: &str,
-        action: FairAction,
-        subject: u32,
-        count: Option<u32>,
-    ) -> Result<(), Refusal> {
-        let act = FairAct { text: "why".into(), count, ..FairAct::new(self.id, action, subject) };
-        self.run(name, Command::of_fair_act(act))
+    fn step(&mut self, name: &str, action: Action, subject: u32, count: Option<u32>) -> Result<(), Refusal> {
+        let act = Act { text: "why".into(), count, ..Act::new(self.id, action, subject) };
+        self.run(name, Command::act(act))
     }
 
     fn count(&mut self, name: &str, action: Action, subject: u32, pieces: u32) -> Result<(), Refusal> {

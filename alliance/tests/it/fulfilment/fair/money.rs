@@ -159,7 +159,7 @@ fn a_trip_that_was_made_is_paid_after_a_cancellation() {
     shop.answer("b", TodoKind::Send, Action::Send);
     let back = shop.leg(Cargo::Return);
     shop.count("bo", Action::Receive, back, 10).unwrap();
-    shop.step("b", FairAction::Concede, back, None).unwrap();
+    shop.step("b", Action::Concede, back, None).unwrap();
     assert_eq!(
         shop.fen(["bo"]),
         [2400 + (12_000 + trip) / 2],

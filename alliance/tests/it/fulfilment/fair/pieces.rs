@@ -1,20 +1,20 @@
 //! Counts, shipments and disagreements about them.
 
 use super::*;
-use FairAction::*;
+use Action::*;
 use std::convert::identity;
 
 #[test]
 fn an_ordinary_job_takes_three_steps() {
     let mut shop = booked(sent_by_buyer, &["c"]);
     assert_eq!(shop.todo("c"), [], "the start waits for the material");
-    shop.answer("bo", TodoKind::Send, Action::Send);
+    shop.answer("bo", TodoKind::Send, Send);
     shop.make(0);
-    shop.answer("c", TodoKind::Send, Action::Send);
+    shop.answer("c", TodoKind::Send, Send);
     assert_eq!(shop.alliance.state.order_stage(shop.id), Some(OrderStage::InDelivery));
-    shop.answer("bo", TodoKind::Receive, Action::Receive);
+    shop.answer("bo", TodoKind::Receive, Receive);
     assert_eq!(shop.alliance.state.order_stage(shop.id), Some(OrderStage::ToInspect));
-    shop.answer("bo", TodoKind::InspectParts, Action::AcceptParts);
+    shop.answer("bo", TodoKind::InspectParts, AcceptParts);
     assert_eq!(shop.alliance.state.order_stage(shop.id), Some(OrderStage::Accepted));
     assert_eq!((shop.fen(["bo", "c", "op"]), shop.t().todos.len()), ([12_000, 12_000, 0], 0));
 }
@@ -23,8 +23,8 @@ fn an_ordinary_job_takes_three_steps() {
 fn what_is_owed_follows_what_is_held() {
     let short = |received| {
         let mut shop = booked(sent_by_buyer, &["c"]);
-        shop.answer("bo", TodoKind::Send, Action::Send);
-        shop.count("c", Action::Receive, shop.leg(Cargo::Material), received).unwrap();
+        shop.answer("bo", TodoKind::Send, Send);
+        shop.count("c", Receive, shop.leg(Cargo::Material), received).unwrap();
         shop
     };
     let mut shop = short(16);
@@ -45,7 +45,7 @@ fn what_is_owed_follows_what_is_held() {
 #[test]
 fn other_stock_goes_back_and_new_stock_comes() {
     let mut shop = booked(sent_by_buyer, &["c"]);
-    shop.count("bo", Action::Send, shop.leg(Cargo::Material), 7).unwrap();
+    shop.count("bo", Send, shop.leg(Cargo::Material), 7).unwrap();
     let mut order = sent_by_buyer(shaft(1));
     order.size.x_mm += 1;
     shop.amend(order, one_lot(20, &[("c", MONDAY + 6 * HOUR)])).unwrap();
@@ -55,7 +55,7 @@ fn other_stock_goes_back_and_new_stock_comes() {
 #[test]
 fn spare_blanks_go_back_after_the_first_operation() {
     let mut shop = booked(sent_by_buyer, &["c"]);
-    shop.count("bo", Action::Send, shop.leg(Cargo::Material), 23).unwrap();
+    shop.count("bo", Send, shop.leg(Cargo::Material), 23).unwrap();
     assert!(shop.to_send().is_empty());
     shop.make(0);
     assert_eq!(shop.to_send(), ["c bo 3", "c bo 20"]);
@@ -65,13 +65,13 @@ fn spare_blanks_go_back_after_the_first_operation() {
 #[test]
 fn blanks_that_never_came_cost_the_plant_nothing() {
     let mut shop = booked(sent_by_buyer, &["c", "b"]);
-    shop.count("bo", Action::Send, shop.leg(Cargo::Material), 15).unwrap();
+    shop.count("bo", Send, shop.leg(Cargo::Material), 15).unwrap();
     shop.until(MONDAY + 6 * HOUR);
     shop.report("c", started(&shop.id, 0)).unwrap();
     shop.wait(45 * 60);
     shop.report("c", made(shop.id, 0, 15, 0)).unwrap();
     assert_eq!((shop.fen(["c"]), shop.to_send()), ([9000], vec!["c b 15".to_owned()]));
-    shop.answer("c", TodoKind::Send, Action::Send);
+    shop.answer("c", TodoKind::Send, Send);
     shop.make(1);
     let trip = shop.alliance.state.work(shop.id, 1).unwrap().trip.quoted_fen;
     assert_eq!(shop.fen(["c"]), [9000 + trip]);
@@ -81,14 +81,14 @@ fn blanks_that_never_came_cost_the_plant_nothing() {
 fn parts_can_come_in_two_boxes() {
     let mut shop = booked(identity, &["c"]);
     shop.make(0);
-    shop.count("c", Action::Send, shop.leg(Cargo::Parts), 5).unwrap();
-    assert_eq!(shop.count("bo", Action::RejectParts, shop.lot(), 6).unwrap_err().field, "pieces");
-    shop.count("bo", Action::RejectParts, shop.lot(), 2).unwrap();
-    shop.answer("c", TodoKind::AnswerRejection, Action::Credit);
+    shop.count("c", Send, shop.leg(Cargo::Parts), 5).unwrap();
+    assert_eq!(shop.count("bo", RejectParts, shop.lot(), 6).unwrap_err().field, "pieces");
+    shop.count("bo", RejectParts, shop.lot(), 2).unwrap();
+    shop.answer("c", TodoKind::AnswerRejection, Credit);
     assert_eq!(shop.to_send(), ["c bo 15"]);
-    shop.answer("c", TodoKind::Send, Action::Send);
-    shop.answer("bo", TodoKind::Receive, Action::Receive);
-    shop.answer("bo", TodoKind::InspectParts, Action::AcceptParts);
+    shop.answer("c", TodoKind::Send, Send);
+    shop.answer("bo", TodoKind::Receive, Receive);
+    shop.answer("bo", TodoKind::InspectParts, AcceptParts);
     assert_eq!((shop.fen(["bo", "c"]), shop.t().todos.len()), ([10_800, 10_800], 0));
 }
 
@@ -98,12 +98,12 @@ fn a_mistyped_receipt_moves_no_money_and_is_corrected_by_a_counter_entry() {
         let mut shop = booked(identity, &["c"]);
         shop.make(0);
         let parts = shop.leg(Cargo::Parts);
-        shop.count("c", Action::Send, parts, 0).unwrap();
-        shop.count("bo", Action::Receive, parts, 2).unwrap();
+        shop.count("c", Send, parts, 0).unwrap();
+        shop.count("bo", Receive, parts, 2).unwrap();
         assert_eq!((shop.fen(["bo", "c"]), shop.todo("c")), ([12_000; 2], vec![TodoKind::ResolveDispute]));
-        assert_eq!(shop.count("bo", Action::Receive, parts, 2).unwrap_err().reason, Reason::WrongStatus);
+        assert_eq!(shop.count("bo", Receive, parts, 2).unwrap_err().reason, Reason::WrongStatus);
         match by_receipt {
-            true => shop.count(name, Action::Receive, parts, 20).unwrap(),
+            true => shop.count(name, Receive, parts, 20).unwrap(),
             false => shop.step(name, CorrectCount, parts, Some(20)).unwrap(),
         }
         assert_eq!((shop.fen(["bo", "c"]), shop.todo("c")), ([12_000; 2], vec![]));
@@ -119,8 +119,8 @@ fn pieces_that_turn_up_after_a_concession_are_paid_again() {
     let mut shop = booked(identity, &["c"]);
     shop.make(0);
     let parts = shop.leg(Cargo::Parts);
-    shop.count("c", Action::Send, parts, 0).unwrap();
-    shop.count("bo", Action::Receive, parts, 15).unwrap();
+    shop.count("c", Send, parts, 0).unwrap();
+    shop.count("bo", Receive, parts, 15).unwrap();
     shop.step("c", Concede, parts, None).unwrap();
     assert_eq!(shop.fen(["bo", "c"]), [9000; 2]);
     shop.step("bo", CorrectCount, parts, Some(20)).unwrap();
@@ -134,18 +134,18 @@ fn a_lost_shipment_never_counts_as_received() {
         let mut shop = booked(identity, &["c", "b"]);
         shop.make(0);
         let trip = shop.leg(Cargo::Workpieces);
-        shop.count("c", Action::Send, trip, 0).unwrap();
+        shop.count("c", Send, trip, 0).unwrap();
         shop.wait(2 * DAY);
-        shop.on_job("b", Action::ReportMaterialMissing, "b").unwrap();
+        shop.on_job("b", ReportMaterialMissing, "b").unwrap();
         shop.wait(20 * DAY);
         assert_eq!((shop.fen(["bo", "b"]), shop.todo("op")), ([12_000, 0], vec![TodoKind::ResolveDispute]));
-        let ruling = FairAct {
+        let ruling = Act {
             text: "lost".into(),
             count: Some(0),
             liable: Some(liable),
-            ..FairAct::new(shop.id, Rule, trip)
+            ..Act::new(shop.id, Rule, trip)
         };
-        shop.run("op", Command::of_fair_act(ruling)).unwrap();
+        shop.run("op", Command::act(ruling)).unwrap();
         assert_eq!((shop.fen(["bo", "c", "b"]), shop.to_send()), ([0, earns, 0], vec!["bo c 20".to_owned()]));
     }
 }
@@ -155,8 +155,8 @@ fn the_receiver_of_a_short_shipment_is_paid_for_what_it_made() {
     let mut shop = booked(identity, &["c", "a"]);
     shop.make(0);
     let trip = shop.leg(Cargo::Workpieces);
-    shop.count("c", Action::Send, trip, 0).unwrap();
-    shop.count("a", Action::Receive, trip, 10).unwrap();
+    shop.count("c", Send, trip, 0).unwrap();
+    shop.count("a", Receive, trip, 10).unwrap();
     shop.until(MONDAY + 12 * HOUR);
     shop.report("a", started(&shop.id, 1)).unwrap();
     shop.wait(HOUR / 2);
@@ -181,8 +181,8 @@ fn a_sender_writes_off_what_it_has_lost() {
 #[test]
 fn work_without_the_buyers_material_is_charged_once_the_buyer_confirms_it() {
     let confirmations: [fn(&mut Shop); 3] = [
-        |shop| shop.count("bo", Action::Send, shop.leg(Cargo::Material), 0).unwrap(),
-        |shop| shop.count("bo", Action::Receive, shop.leg(Cargo::Parts), 0).unwrap(),
+        |shop| shop.count("bo", Send, shop.leg(Cargo::Material), 0).unwrap(),
+        |shop| shop.count("bo", Receive, shop.leg(Cargo::Parts), 0).unwrap(),
         |shop| shop.step("op", Rule, shop.leg(Cargo::Material), Some(20)).unwrap(),
     ];
     let worked = || {
@@ -212,13 +212,13 @@ fn material_that_was_sent_costs_the_buyer_a_fee_only_if_it_is_found_missing() {
     for (arrived, pays) in [(20, 0), (0, 2400)] {
         let mut shop = booked(sent_by_buyer, &["c"]);
         let material = shop.leg(Cargo::Material);
-        shop.count("bo", Action::Send, material, 0).unwrap();
+        shop.count("bo", Send, material, 0).unwrap();
         // By then silence has assumed the receipt.
         shop.wait(9 * DAY);
-        shop.on_job("c", Action::ReportMaterialMissing, "c").unwrap();
+        shop.on_job("c", ReportMaterialMissing, "c").unwrap();
         shop.repair(shop.id, 0, &["c"]);
         shop.until(shop.alliance.place(&shop.id, 0).unwrap().1 + 60);
-        assert!(shop.on_job("c", Action::ReportMaterialMissing, "c").is_err());
+        assert!(shop.on_job("c", ReportMaterialMissing, "c").is_err());
         assert_eq!(shop.fen(["bo"]), [0]);
         shop.step("op", Rule, material, Some(arrived)).unwrap();
         assert_eq!(shop.fen(["bo", "c"]), [pays; 2]);
@@ -235,9 +235,9 @@ fn an_outside_step_gets_a_name_and_an_address() {
     shop.make(0);
     let leg = shop.t().transfers.iter().find(|leg| leg.to.outside_step == "oven").unwrap().clone();
     let processor = Processor { name: "热处理厂".into(), address: "北门".into(), ..Default::default() };
-    let act = FairAct { processor: Some(processor.clone()), ..FairAct::new(shop.id, NameProcessor, leg.id) };
-    assert_eq!(shop.run("bo", Command::of_fair_act(act.clone())).unwrap_err().reason, Reason::NotAllowed);
-    shop.run("c", Command::of_fair_act(act)).unwrap();
+    let act = Act { processor: Some(processor.clone()), ..Act::new(shop.id, NameProcessor, leg.id) };
+    assert_eq!(shop.run("bo", Command::act(act.clone())).unwrap_err().reason, Reason::NotAllowed);
+    shop.run("c", Command::act(act)).unwrap();
     assert_eq!(shop.outcome_record().processor(&leg.to), Some(&processor));
     shop.make(1);
     assert_eq!(shop.to_send(), ["b bo 20"]);
@@ -248,10 +248,10 @@ fn a_refused_step_says_what_can_be_done_instead() {
     let mut shop = booked(identity, &["c"]);
     shop.make(0);
     let parts = shop.leg(Cargo::Parts);
-    shop.count("c", Action::Send, parts, 0).unwrap();
-    let again = shop.count("c", Action::Send, parts, 0).unwrap_err().message;
+    shop.count("c", Send, parts, 0).unwrap();
+    let again = shop.count("c", Send, parts, 0).unwrap_err().message.to_string();
     assert!(again.ends_with("instead you can: correct-count"), "{again}");
-    let other = shop.count("bo", Action::Send, parts, 0).unwrap_err().message;
+    let other = shop.count("bo", Send, parts, 0).unwrap_err().message.to_string();
     assert!(other.ends_with("instead you can: receive, report-not-received"), "{other}");
 }
 
@@ -259,10 +259,16 @@ fn a_refused_step_says_what_can_be_done_instead() {
 fn the_switch_carries_open_bookings_over() {
     let mut shop = Shop::with_terms(TERMS);
     shop.book(sent_by_buyer(shaft(2)), &[("c", MONDAY + 6 * HOUR), ("b", MONDAY + 12 * HOUR)]);
-    shop.answer("bo", TodoKind::Send, Action::Send);
+    shop.answer("bo", TodoKind::Send, Send);
     let material = shop.leg(Cargo::Material);
-    shop.count("c", Action::Receive, material, 12).unwrap();
-    assert!(shop.step("c", CorrectCount, material, Some(11)).unwrap_err().message.contains("fair outcomes"));
+    shop.count("c", Receive, material, 12).unwrap();
+    assert!(
+        shop.step("c", CorrectCount, material, Some(11))
+            .unwrap_err()
+            .message
+            .english()
+            .contains("fair outcomes")
+    );
     shop.turn_on();
     assert_eq!(shop.to_send(), ["bo c 8"]);
 
@@ -281,13 +287,13 @@ fn a_finish_does_not_write_off_pieces_that_the_plant_before_still_holds() {
     let mut shop = booked(identity, &["a", "c"]);
     shop.make(0);
     let earned = shop.fen(["a"]);
-    shop.count("a", Action::Send, shop.leg(Cargo::Workpieces), 12).unwrap();
+    shop.count("a", Send, shop.leg(Cargo::Workpieces), 12).unwrap();
     shop.until(MONDAY + 12 * HOUR);
     shop.report("c", started(&shop.id, 1)).unwrap();
     shop.wait(HOUR);
     let finish =
         |shop: &mut Shop, is_confirmed| shop.report_dated("c", made(shop.id, 1, 12, 0), (0, 0), is_confirmed);
-    assert!(finish(&mut shop, false).unwrap_err().message.contains("8 pieces have yet to be sent"));
+    assert!(finish(&mut shop, false).unwrap_err().message.english().contains("8 pieces have yet to be sent"));
     finish(&mut shop, true).unwrap();
     assert_eq!(shop.fen(["a"]), earned);
     assert!(shop.todo("a").contains(&TodoKind::ResolveDispute));
@@ -298,9 +304,9 @@ fn the_receipt_corrects_a_mistyped_finish() {
     let mut shop = booked(identity, &["c"]);
     shop.until(MONDAY + 6 * HOUR);
     shop.make_now("c", 0, 2);
-    shop.answer("c", TodoKind::Send, Action::Send);
-    assert!(shop.count("bo", Action::Receive, shop.leg(Cargo::Parts), 21).is_err());
-    shop.count("bo", Action::Receive, shop.leg(Cargo::Parts), 20).unwrap();
+    shop.answer("c", TodoKind::Send, Send);
+    assert!(shop.count("bo", Receive, shop.leg(Cargo::Parts), 21).is_err());
+    shop.count("bo", Receive, shop.leg(Cargo::Parts), 20).unwrap();
     assert_eq!((shop.fen(["bo", "c"]), shop.todo("bo")), ([12_000; 2], vec![TodoKind::InspectParts]));
 }
 
@@ -308,7 +314,7 @@ fn the_receipt_corrects_a_mistyped_finish() {
 fn mistyped_spare_blanks_can_be_corrected_after_the_finish() {
     let mut shop = booked(sent_by_buyer, &["c"]);
     let material = shop.leg(Cargo::Material);
-    shop.count("bo", Action::Send, material, 200).unwrap();
+    shop.count("bo", Send, material, 200).unwrap();
     shop.make(0);
     assert!(shop.step("bo", CorrectCount, material, Some(19)).is_err());
     shop.step("bo", CorrectCount, material, Some(20)).unwrap();
@@ -320,8 +326,8 @@ fn a_short_receipt_from_before_the_switch_can_be_corrected() {
     let mut shop = Shop::with_terms(TERMS);
     shop.book(shaft(1), &[("c", MONDAY + 6 * HOUR)]);
     shop.make(0);
-    shop.answer("c", TodoKind::Send, Action::Send);
-    shop.count("bo", Action::Receive, shop.leg(Cargo::Parts), 2).unwrap();
+    shop.answer("c", TodoKind::Send, Send);
+    shop.count("bo", Receive, shop.leg(Cargo::Parts), 2).unwrap();
     shop.turn_on();
     assert_eq!(shop.fen(["bo", "c"]), [1200; 2]);
     shop.step("bo", CorrectCount, shop.leg(Cargo::Parts), Some(20)).unwrap();
@@ -337,29 +343,29 @@ fn pieces_that_were_left_behind_rejoin_their_lot() {
     for is_written_off in [false, true] {
         let mut shop = book();
         shop.make(0);
-        shop.count("a", Action::Send, shop.leg(Cargo::Workpieces), 12).unwrap();
+        shop.count("a", Send, shop.leg(Cargo::Workpieces), 12).unwrap();
         shop.until(MONDAY + 12 * HOUR);
         shop.report("c", started(&shop.id, 1)).unwrap();
         shop.wait(36 * 60);
         shop.report_dated("c", made(shop.id, 1, 12, 0), (0, 0), true).unwrap();
-        shop.answer("c", TodoKind::Send, Action::Send);
+        shop.answer("c", TodoKind::Send, Send);
         let rest = shop.leg(Cargo::Workpieces);
         let job = shop.job("c").id;
         if is_written_off {
             shop.step("a", Concede, rest, None).unwrap();
-            let claim = FairAct {
-                fen: Some(3200),
+            let claim = Act {
+                damages_fen: Some(3200),
                 text: "blanks".into(),
-                ..FairAct::new(shop.id, ClaimDamages, rest)
+                ..Act::new(shop.id, ClaimDamages, rest)
             };
-            shop.run("bo", Command::of_fair_act(claim)).unwrap();
+            shop.run("bo", Command::act(claim)).unwrap();
             shop.step("a", Concede, rest, None).unwrap();
         }
         shop.run("bo", Command::AcceptShort { booking: shop.id }).unwrap();
 
         shop.wait(HOUR);
         assert!(shop.step("c", FinishRest, job, Some(8)).is_err(), "they have not come");
-        shop.count("c", Action::Receive, rest, 8).unwrap();
+        shop.count("c", Receive, rest, 8).unwrap();
         assert!(shop.todo("c").contains(&TodoKind::Finish));
         assert_eq!(shop.step("c", FinishRest, job, Some(9)).unwrap_err().field, "count");
         shop.step("c", FinishRest, job, Some(8)).unwrap();
@@ -374,7 +380,7 @@ fn a_ruling_that_late_pieces_never_came_pays_the_receiver_for_its_time() {
     for is_signed_for in [false, true] {
         let mut shop = booked(|order| Order { due: MONDAY + 9 * DAY, ..order }, &["a", "c"]);
         shop.make(0);
-        shop.count("a", Action::Send, shop.leg(Cargo::Workpieces), 12).unwrap();
+        shop.count("a", Send, shop.leg(Cargo::Workpieces), 12).unwrap();
         shop.until(MONDAY + 12 * HOUR);
         shop.report("c", started(&shop.id, 1)).unwrap();
         shop.wait(36 * 60);
@@ -383,7 +389,7 @@ fn a_ruling_that_late_pieces_never_came_pays_the_receiver_for_its_time() {
         let rest = shop.leg(Cargo::Workpieces);
         shop.wait(HOUR);
         if is_signed_for {
-            shop.count("c", Action::Receive, rest, 8).unwrap();
+            shop.count("c", Receive, rest, 8).unwrap();
         }
         shop.step("op", Rule, rest, Some(0)).unwrap();
 
@@ -395,7 +401,7 @@ fn a_ruling_that_late_pieces_never_came_pays_the_receiver_for_its_time() {
 fn late_pieces_are_refused_once_their_remake_has_started() {
     let mut shop = booked(|order| Order { due: MONDAY + 20 * DAY, ..order }, &["a", "c"]);
     shop.make(0);
-    shop.count("a", Action::Send, shop.leg(Cargo::Workpieces), 12).unwrap();
+    shop.count("a", Send, shop.leg(Cargo::Workpieces), 12).unwrap();
     shop.until(MONDAY + 12 * HOUR);
     shop.report("c", started(&shop.id, 1)).unwrap();
     shop.wait(36 * MINUTE);
@@ -406,15 +412,15 @@ fn late_pieces_are_refused_once_their_remake_has_started() {
     shop.until(MONDAY + DAY);
     shop.report("a", started(&lot, 0)).unwrap();
 
-    let refusal = shop.count("c", Action::Receive, rest, 8).unwrap_err();
-    assert!(refusal.message.contains("the remake of these pieces has started"), "{refusal}");
+    let refusal = shop.count("c", Receive, rest, 8).unwrap_err();
+    assert!(refusal.message.english().contains("the remake of these pieces has started"), "{refusal}");
 }
 
 #[test]
 fn a_plant_is_to_make_only_the_pieces_that_it_has_counted() {
     let mut shop = booked(sent_by_buyer, &["c"]);
-    shop.answer("bo", TodoKind::Send, Action::Send);
-    shop.count("c", Action::Receive, shop.leg(Cargo::Material), 16).unwrap();
+    shop.answer("bo", TodoKind::Send, Send);
+    shop.count("c", Receive, shop.leg(Cargo::Material), 16).unwrap();
 
     assert_eq!(shop.alliance.state.pieces_to_work(&shop.t(), shop.alliance.booking(&shop.id), 0), 16);
 }
@@ -426,7 +432,7 @@ fn an_amendment_closes_the_transfer_to_an_operation_that_it_removes() {
     shop.report_dated("c", started(&shop.id, 1), (0, 0), true).unwrap();
     let trip = shop.leg(Cargo::Workpieces);
     shop.step("c", CorrectCount, trip, Some(18)).unwrap();
-    shop.on_job("c", Action::WithdrawReport, "c").unwrap();
+    shop.on_job("c", WithdrawReport, "c").unwrap();
 
     let is_on_route = |shop: &Shop| shop.t().transfers.iter().find(|leg| leg.id == trip).unwrap().is_on_route;
     assert!(is_on_route(&shop));
@@ -445,8 +451,8 @@ fn pieces_that_return_early_from_an_outside_step_go_on_early() {
     shop.make(0);
 
     for leg in shop.t().transfers.iter().filter(|leg| leg.cargo == Cargo::Workpieces) {
-        shop.count("c", Action::Send, leg.id, 20).unwrap();
-        shop.count("c", Action::Receive, leg.id, 20).unwrap();
+        shop.count("c", Send, leg.id, 20).unwrap();
+        shop.count("c", Receive, leg.id, 20).unwrap();
     }
     let sooner = vec![move_to(&shop.id.to_string(), 1, "c", MONDAY + DAY)];
     shop.alliance.plan(PlanKind::Repair, sooner).unwrap();

@@ -105,7 +105,7 @@ fn must(result: Result<(), Refusal>) -> Verdict {
 impl Play {
     pub fn run(story: &Story, trick: Option<Trick>) -> Verdict<Play> {
         let mut shop = fair(story.terms);
-        if story.order.supplies().any() {
+        if story.order.supplies.any() {
             for (plant, fen_per_kg) in [("a", 1000), ("annex", 1100), ("b", 900), ("c", 1200), ("d", 1000)] {
                 must(shop.list(plant, fen_per_kg + story.surcharge_fen, |_| ()))?;
             }
@@ -129,7 +129,7 @@ impl Play {
         let claims = Vec::from_iter(story.has_overtime.then(|| shop.offer_overtime(story.plants[0])));
         let command = Command::Arrange { change, layout: Layout { lots, ..Layout::default() } };
         must(shop.run("bo", command.with_overtime(claims)))?;
-        if story.order.supplies().material {
+        if story.order.supplies.material {
             // The review time passes, and the plant buys the material.
             shop.wait(5 * HOUR);
         }
@@ -415,9 +415,9 @@ impl Play {
             self.unconfirmed(name, |shop| shop.run(name, Command::ReportManually { machine, what }))?;
             let leg =
                 self.shop.t().transfers.iter().find(|leg| leg.lot == lot.id && leg.position == 1).unwrap().id;
-            return must(self.shop.step("op", FairAction::Rule, leg, Some(0)));
+            return must(self.shop.step("op", Action::Rule, leg, Some(0)));
         }
-        let has_bought = lot.order.supplies().material && t.jobs.iter().all(Job::is_current);
+        let has_bought = lot.order.supplies.material && t.jobs.iter().all(Job::is_current);
         if (has_material || has_bought) && self.shop.alliance.now < MONDAY + DAY - 3 * HOUR {
             if self.happens(Mishap::Cancelled) {
                 self.leave_blanks(&lot, self.story.order.quantity);
@@ -467,7 +467,7 @@ impl Play {
 
     /// Makes the blanks that a plant has bought, and that the order no longer needs, the buyer's.
     fn leave_blanks(&mut self, lot: &Booking, pieces: i64) {
-        let is_bought = lot.order.supplies().material;
+        let is_bought = lot.order.supplies.material;
         if let Some(place) = lot.steps[0].place.as_ref().filter(|_| is_bought) {
             *self.held.entry(format!("{}/", place.machine)).or_default() += pieces.max(0);
         }
@@ -485,11 +485,11 @@ impl Play {
                 self.answer_rejection(name, &t.rejections[r])
             }
             (TodoKind::ResolveDispute, _) if name == "op" => {
-                must(self.shop.step(name, FairAction::Rule, id, self.truth.get(&id).copied()))
+                must(self.shop.step(name, Action::Rule, id, self.truth.get(&id).copied()))
             }
-            (TodoKind::ResolveDispute, _) => must(self.shop.step(name, FairAction::Concede, id, None)),
+            (TodoKind::ResolveDispute, _) => must(self.shop.step(name, Action::Concede, id, None)),
             (TodoKind::DecideUnplaced, Subject::Job(_)) => {
-                must(self.shop.step(name, FairAction::StopJob, id, None))
+                must(self.shop.step(name, Action::StopJob, id, None))
             }
             (TodoKind::DecideUnplaced, Subject::Lot(lot)) => {
                 let fen = t.lots[usize::from(lot.lot())].extra_fen;
@@ -560,7 +560,7 @@ impl Play {
             leg.sent_at != 0 && arrived > 2 && leg.is_on_route && leg.from.keeper != leg.to.keeper;
         if is_counted && leg.cargo != Cargo::Material && self.tries(name, Trick::Typo) {
             self.unconfirmed(name, |shop| shop.count(name, Action::Receive, id, 1))?;
-            return must(self.shop.step(name, FairAction::CorrectCount, id, Some(arrived)));
+            return must(self.shop.step(name, Action::CorrectCount, id, Some(arrived)));
         }
         if is_counted && arrived == leg.pieces && self.tries(name, Trick::ShortCount(leg.cargo)) {
             self.at_fault.insert(name);
@@ -578,7 +578,7 @@ impl Play {
             self.begin_holiday()?;
         }
         must(match arrived {
-            0 => self.shop.step(name, FairAction::ReportNotReceived, id, None),
+            0 => self.shop.step(name, Action::ReportNotReceived, id, None),
             _ => self.shop.count(name, Action::Receive, id, arrived),
         })
     }
@@ -606,7 +606,7 @@ impl Play {
             self.shop.alliance.state.pieces_held(&self.shop.t().job(todo.subject).unwrap().clone()).into(),
         ) as u32;
         if todo.kind == TodoKind::Start {
-            let own_blanks = if k == 0 && lot.order.supplies().material { lot.order.quantity } else { 0 };
+            let own_blanks = if k == 0 && lot.order.supplies.material { lot.order.quantity } else { 0 };
             *held += own_blanks;
             if *held == 0 {
                 return Err(format!("{name} is asked to start without pieces"));

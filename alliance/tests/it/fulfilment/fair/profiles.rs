@@ -1,7 +1,6 @@
 //! Draft plants, unread messages and a plant's record.
 
 use super::*;
-use millpool_alliance::documents::Extension;
 use millpool_alliance::fulfilment::reminders::{MarkRead, SavePlant};
 use millpool_alliance::registry::Plant;
 
@@ -11,7 +10,7 @@ fn a_plant_from_the_form_gets_work_once_it_is_complete() {
     let save = |shop: &mut Shop, name, site| {
         let revision = shop.alliance.state.plants().get(&id).map_or(0, |plant| plant.revision);
         let form = SavePlant { plant: Plant { revision, ..plant("new", "a") }, site };
-        shop.run(name, Command::carrying(Extension::SavePlant(form.into())))
+        shop.run(name, Command::SavePlant(form.into()))
     };
     let site = Site {
         address: "东门".into(),
@@ -42,10 +41,10 @@ fn a_message_is_unread_until_its_reader_marks_or_answers_it() {
     let read = MarkRead { booking: shop.id, job: shop.job("a").id, last_event: shop.t().events_given };
     shop.on_job("bo", Action::Message, "a").unwrap();
     for (name, left) in [("bo", 2), ("op", 2), ("a", 1), ("a", 1)] {
-        shop.run(name, Command::carrying(Extension::MarkRead(read.clone()))).unwrap();
+        shop.run(name, Command::MarkRead(read.clone())).unwrap();
         assert_eq!(unread(&shop), [(account("a"), left)], "{name}");
     }
-    assert!(shop.run("b", Command::carrying(Extension::MarkRead(read))).is_err());
+    assert!(shop.run("b", Command::MarkRead(read)).is_err());
     shop.on_job("a", Action::Message, "a").unwrap();
     assert_eq!(unread(&shop), [(account("bo"), 1)]);
 }

@@ -1,7 +1,7 @@
 //! Rejections, objections and remakes.
 
 use super::*;
-use FairAction::*;
+use Action::*;
 use millpool_alliance::ledger::{AccountingCommand, Billing, Resolution, RulingReversal};
 use millpool_alliance::lots::Whole;
 use std::convert::identity;
@@ -11,14 +11,14 @@ fn rejected(pieces: u32) -> (Shop, u32) {
     let mut shop = booked(|order| Order { due: MONDAY + 20 * DAY, ..order }, &["a", "c"]);
     (0..2).for_each(|k| shop.make(k));
     let job = shop.job("a").id;
-    shop.act("bo", Action::RejectParts, shop.lot(), |act| (act.pieces, act.job) = (pieces, job)).unwrap();
+    shop.act("bo", RejectParts, shop.lot(), |act| (act.pieces, act.job) = (pieces, job)).unwrap();
     let rejection = shop.t().rejections[0].id;
     (shop, rejection)
 }
 
 fn object(shop: &mut Shop, rejection: u32) {
     let entry = shop.contested(rejection);
-    shop.act("a", Action::Object, rejection, |act| act.entry = entry).unwrap();
+    shop.act("a", Object, rejection, |act| act.entry = entry).unwrap();
 }
 
 fn resolve(shop: &mut Shop, credit_fen: i64) -> Result<(), Refusal> {
@@ -40,7 +40,7 @@ const ALL: [&str; 4] = ["bo", "a", "c", "op"];
 fn objecting_and_losing_costs_as_much_as_conceding() {
     let (mut conceded, rejection) = rejected(20);
     let price = conceded.fen(["bo"])[0];
-    conceded.act("a", Action::Credit, rejection, |_| ()).unwrap();
+    conceded.act("a", Credit, rejection, |_| ()).unwrap();
     assert_eq!(conceded.fen(ALL), [0, -12_000, 12_000, 0]);
     for by_credit in [true, false] {
         let (mut shop, rejection) = rejected(20);
@@ -57,7 +57,7 @@ fn an_overruled_or_withdrawn_rejection_leaves_good_pieces() {
     let ends: [fn(&mut Shop, u32); 3] = [
         |shop, rejection| {
             shop.step("bo", Concede, rejection, None).unwrap();
-            shop.answer("bo", TodoKind::InspectParts, Action::AcceptParts);
+            shop.answer("bo", TodoKind::InspectParts, AcceptParts);
         },
         |shop, rejection| {
             object(shop, rejection);
@@ -102,7 +102,7 @@ fn rejected_pieces_go_back_and_return_if_they_are_good() {
     let (mut shop, rejection) = rejected(4);
     shop.step("a", RequestReturn, rejection, None).unwrap();
     assert_eq!(shop.to_send(), ["bo a 4"]);
-    shop.answer("bo", TodoKind::Send, Action::Send);
+    shop.answer("bo", TodoKind::Send, Send);
     object(&mut shop, rejection);
     shop.step("op", Rule, rejection, Some(3)).unwrap();
     assert_eq!(shop.to_send(), ["a bo 3"]);
@@ -132,10 +132,10 @@ fn a_bill_is_final_only_after_acceptance() {
     assert!(shop.amend(Order { quantity: 21, ..moved.clone() }, Layout::default()).is_err());
     shop.amend(moved.clone(), Layout::default()).unwrap();
     assert_eq!(shop.alliance.booking(&shop.id).order.details, moved.details);
-    shop.answer("c", TodoKind::Send, Action::Send);
+    shop.answer("c", TodoKind::Send, Send);
     assert!(shop.amend(moved, Layout::default()).is_err(), "the parts have left");
-    shop.count("bo", Action::RejectParts, shop.lot(), 20).unwrap();
-    shop.answer("c", TodoKind::AnswerRejection, Action::Credit);
+    shop.count("bo", RejectParts, shop.lot(), 20).unwrap();
+    shop.answer("c", TodoKind::AnswerRejection, Credit);
     assert_eq!(shop.fen(["bo", "c"]), [0, 0]);
     shop.wait(46 * DAY);
     assert!(shop.alliance.state.ledger().bills().is_empty());
@@ -146,7 +146,7 @@ fn a_company_with_uninspected_parts_cannot_be_closed() {
     use millpool_alliance::people::{AccessChange, CompanyStatus, Membership};
     let mut shop = booked(identity, &["c"]);
     shop.make(0);
-    shop.answer("c", TodoKind::Send, Action::Send);
+    shop.answer("c", TodoKind::Send, Send);
     let close = |shop: &mut Shop| {
         let left = Membership {
             account: account("c"),
@@ -158,14 +158,14 @@ fn a_company_with_uninspected_parts_cannot_be_closed() {
         shop.run("op", Command::Access(AccessChange::SetStatus(left).into()))
     };
     assert_eq!(close(&mut shop).unwrap_err().reason, Reason::WrongStatus);
-    shop.count("bo", Action::AcceptParts, shop.lot(), 0).unwrap();
+    shop.count("bo", AcceptParts, shop.lot(), 0).unwrap();
     close(&mut shop).unwrap();
 }
 
 fn remake(shop: &mut Shop, rejection: u32) -> BookingId {
     shop.review("a", ReviewRule::All);
     let layout = one_lot(2, &[("a", MONDAY + DAY), ("c", MONDAY + DAY + 6 * HOUR)]);
-    shop.fulfil("a", Fulfil::Act(Act::new(shop.id, Action::Remake, rejection), layout)).unwrap();
+    shop.fulfil("a", Fulfil::Act(Act::new(shop.id, Remake, rejection), layout)).unwrap();
     shop.id.with_lot(1)
 }
 
@@ -187,15 +187,15 @@ fn a_remake_is_accepted_by_choosing_it_and_has_its_own_date() {
 #[test]
 fn a_remake_that_is_not_made_becomes_a_credit() {
     let (mut credited, rejection) = rejected(2);
-    credited.act("a", Action::Credit, rejection, |_| ()).unwrap();
+    credited.act("a", Credit, rejection, |_| ()).unwrap();
     let ends: [fn(&mut Shop, BookingId); 3] = [
         |shop, lot| shop.step("bo", DropRemake, shop.t().lots[usize::from(lot.lot())].id, None).unwrap(),
         |shop, lot| {
-            shop.on_job("a", Action::DeclineJob, "a").unwrap();
+            shop.on_job("a", DeclineJob, "a").unwrap();
             shop.fulfil("op", Fulfil::Unplaced(Unplaced { lot, extra_fen: 0 })).unwrap();
         },
         |shop, lot| {
-            shop.on_job("c", Action::DeclineJob, "c").unwrap();
+            shop.on_job("c", DeclineJob, "c").unwrap();
             assert!(
                 !shop.todo("bo").contains(&TodoKind::Send),
                 "earlier steps wait while a later one has no plant"
@@ -230,10 +230,10 @@ fn a_first_article_needs_evidence_and_its_rejection_can_be_contested() {
     let job = shop.job("c").id;
     let due = shop.t().todos.iter().find(|todo| todo.kind == TodoKind::SubmitFirstArticle).unwrap().due;
     assert!(due > shop.alliance.now);
-    assert_eq!(shop.on_job("c", Action::SubmitFirstArticle, "c").unwrap_err().field, "files");
-    shop.act("c", Action::SubmitFirstArticle, job, |act| act.files = vec![drawing(1)]).unwrap();
-    shop.on_job("bo", Action::RejectFirstArticle, "c").unwrap();
-    shop.on_job("c", Action::Object, "c").unwrap();
+    assert_eq!(shop.on_job("c", SubmitFirstArticle, "c").unwrap_err().field, "files");
+    shop.act("c", SubmitFirstArticle, job, |act| act.files = vec![drawing(1)]).unwrap();
+    shop.on_job("bo", RejectFirstArticle, "c").unwrap();
+    shop.on_job("c", Object, "c").unwrap();
     shop.step("op", Rule, job, Some(1)).unwrap();
     assert_eq!(shop.job("c").first_article, Some(FirstArticle::Approved));
 }
@@ -243,19 +243,19 @@ fn two_boxes() -> Shop {
     let mut shop = booked(identity, &["c"]);
     shop.make(0);
     let first = shop.leg(Cargo::Parts);
-    shop.count("c", Action::Send, first, 10).unwrap();
-    shop.count("bo", Action::Receive, first, 10).unwrap();
-    shop.count("c", Action::Send, shop.leg(Cargo::Parts), 10).unwrap();
+    shop.count("c", Send, first, 10).unwrap();
+    shop.count("bo", Receive, first, 10).unwrap();
+    shop.count("c", Send, shop.leg(Cargo::Parts), 10).unwrap();
     shop
 }
 
 #[test]
 fn inspecting_one_box_leaves_the_next_open_and_a_withdrawn_rejection_can_be_made_again() {
     let mut shop = two_boxes();
-    assert!(shop.count("bo", Action::RejectParts, shop.lot(), 11).is_err());
-    shop.count("bo", Action::RejectParts, shop.lot(), 1).unwrap();
+    assert!(shop.count("bo", RejectParts, shop.lot(), 11).is_err());
+    shop.count("bo", RejectParts, shop.lot(), 1).unwrap();
     shop.step("bo", Concede, shop.t().rejections[0].id, None).unwrap();
-    shop.count("bo", Action::RejectParts, shop.lot(), 4).unwrap();
+    shop.count("bo", RejectParts, shop.lot(), 4).unwrap();
     shop.step("bo", ReportNotReceived, shop.leg(Cargo::Parts), None).unwrap();
     assert_eq!(shop.todo("c"), [TodoKind::AnswerRejection, TodoKind::ResolveDispute]);
 }
@@ -263,14 +263,14 @@ fn inspecting_one_box_leaves_the_next_open_and_a_withdrawn_rejection_can_be_made
 #[test]
 fn a_remake_leaves_out_credited_pieces_and_ends_if_no_material_comes() {
     let mut shop = two_boxes();
-    shop.count("bo", Action::RejectParts, shop.lot(), 3).unwrap();
-    shop.answer("c", TodoKind::AnswerRejection, Action::Credit);
-    shop.count("bo", Action::RejectParts, shop.lot(), 1).unwrap();
-    let act = Act::new(shop.id, Action::Remake, shop.t().rejections[1].id);
+    shop.count("bo", RejectParts, shop.lot(), 3).unwrap();
+    shop.answer("c", TodoKind::AnswerRejection, Credit);
+    shop.count("bo", RejectParts, shop.lot(), 1).unwrap();
+    let act = Act::new(shop.id, Remake, shop.t().rejections[1].id);
     assert!(shop.fulfil("c", Fulfil::Act(act.clone(), one_lot(4, &[("c", MONDAY + DAY)]))).is_err());
     shop.fulfil("c", Fulfil::Act(act, one_lot(1, &[("c", MONDAY + DAY)]))).unwrap();
     shop.wait(4 * DAY);
-    shop.act("c", Action::ReportMaterialMissing, shop.t().jobs[1].id, |_| {}).unwrap();
+    shop.act("c", ReportMaterialMissing, shop.t().jobs[1].id, |_| {}).unwrap();
     assert!(!shop.alliance.booking(&shop.id.with_lot(1)).is_open());
     assert_eq!(shop.fen(["bo", "c"]), [9600; 2]);
 }
@@ -281,7 +281,13 @@ fn a_ruling_by_pieces_does_not_add_to_a_reduced_price() {
     object(&mut shop, rejection);
     resolve(&mut shop, 3000).unwrap();
     let before = shop.fen(ALL);
-    assert!(shop.step("op", Rule, rejection, Some(0)).unwrap_err().message.contains("take that ruling back"));
+    assert!(
+        shop.step("op", Rule, rejection, Some(0))
+            .unwrap_err()
+            .message
+            .english()
+            .contains("take that ruling back")
+    );
     assert_eq!(shop.fen(ALL), before);
 }
 
@@ -290,32 +296,32 @@ fn rejected_for(wanted: Remedy) -> (Shop, u32) {
     let mut shop = booked(|order| Order { due: MONDAY + 20 * DAY, ..order }, &["a"]);
     shop.make(0);
 
-    let act = FairAct {
+    let act = Act {
         text: "why".into(),
         count: Some(2),
         wanted: Some(wanted),
-        ..FairAct::new(shop.id, RejectParts, shop.lot())
+        ..Act::new(shop.id, RejectParts, shop.lot())
     };
-    shop.run("bo", Command::of_fair_act(act)).unwrap();
+    shop.run("bo", Command::act(act)).unwrap();
     let rejection = shop.t().rejections[0].id;
     (shop, rejection)
 }
 
 #[test]
 fn the_buyers_need_binds_the_plant() {
-    for (wanted, granting) in [(Remedy::Remake, Action::Remake), (Remedy::Credit, Action::Credit)] {
+    for (wanted, granting) in [(Remedy::Remake, Remake), (Remedy::Credit, Credit)] {
         let (shop, rejection) = rejected_for(wanted);
         let state = &shop.alliance.state;
         let plant = state.party(&who("a"), &shop.t()).unwrap();
 
-        assert_eq!(state.actions(&shop.t(), &plant, rejection), [granting, Action::Object]);
+        assert_eq!(state.actions(&shop.t(), &plant, rejection), [granting, Object, RequestReturn]);
     }
 }
 
 #[test]
 fn a_wanted_remake_is_owed_until_it_is_booked_or_times_out() {
     let answers: [fn(&mut Shop, u32); 3] = [
-        |shop, rejection| shop.act("a", Action::Remake, rejection, |_| ()).unwrap(),
+        |shop, rejection| shop.act("a", Remake, rejection, |_| ()).unwrap(),
         |shop, _| shop.wait(3 * DAY),
         |shop, rejection| {
             object(shop, rejection);
@@ -361,7 +367,9 @@ fn damages_correct_a_count_whose_remake_has_started() {
     shop.report("a", started(&lot, 0)).unwrap();
     let [bo, a, c, op] = shop.fen(ALL);
 
-    assert!(shop.step("op", Rule, rejection, Some(2)).unwrap_err().message.contains("claim damages"));
+    assert!(
+        shop.step("op", Rule, rejection, Some(2)).unwrap_err().message.english().contains("claim damages")
+    );
     shop.for_amount("a", ClaimDamages, rejection, 2100).unwrap();
     shop.for_amount("op", Rule, rejection, 2100).unwrap();
     assert_eq!(shop.fen(ALL), [bo, a + 2100, c, op - 2100]);
@@ -388,7 +396,7 @@ fn a_remake_that_silence_granted_can_be_contested_until_it_starts() {
     let may_object = |shop: &Shop| {
         let state = &shop.alliance.state;
         let plant = state.party(&who("a"), &shop.t()).unwrap();
-        state.actions(&shop.t(), &plant, rejection).contains(&Action::Object)
+        state.actions(&shop.t(), &plant, rejection).contains(&Object)
     };
 
     shop.wait(3 * DAY);
@@ -398,7 +406,7 @@ fn a_remake_that_silence_granted_can_be_contested_until_it_starts() {
     shop.until(MONDAY + 7 * DAY);
     shop.report("a", started(&lot, 0)).unwrap();
     assert!(!may_object(&shop));
-    assert_eq!(shop.act("a", Action::Object, rejection, |_| ()).unwrap_err().reason, Reason::WrongStatus);
+    assert_eq!(shop.act("a", Object, rejection, |_| ()).unwrap_err().reason, Reason::WrongStatus);
 }
 
 #[test]
@@ -411,8 +419,8 @@ fn a_remake_keeps_the_options_but_needs_no_new_first_article() {
     );
     shop.until(MONDAY + 6 * HOUR);
     shop.report("c", started(&shop.id, 0)).unwrap();
-    shop.act("c", Action::SubmitFirstArticle, shop.job("c").id, |act| act.files = vec![drawing(1)]).unwrap();
-    shop.on_job("bo", Action::ApproveFirstArticle, "c").unwrap();
+    shop.act("c", SubmitFirstArticle, shop.job("c").id, |act| act.files = vec![drawing(1)]).unwrap();
+    shop.on_job("bo", ApproveFirstArticle, "c").unwrap();
     shop.wait(HOUR);
     shop.report("c", made(shop.id, 0, 18, 2)).unwrap();
 

@@ -24,10 +24,10 @@ fn running(plants: &[&str]) -> Shop {
 fn after_a_long_breakdown_the_rest_moves_and_finished_pieces_are_paid() {
     for name in ["bo", "c"] {
         let mut shop = running(&["c"]);
-        assert!(shop.step("bo", FairAction::StopJob, shop.job("c").id, None).is_err());
+        assert!(shop.step("bo", Action::StopJob, shop.job("c").id, None).is_err());
         shop.report("c", down(MONDAY + 30 * DAY)).unwrap();
         assert_eq!(shop.todo("bo"), [TodoKind::DecideUnplaced]);
-        shop.step(name, FairAction::StopJob, shop.t().jobs[0].id, None).unwrap();
+        shop.step(name, Action::StopJob, shop.t().jobs[0].id, None).unwrap();
         assert_eq!(shop.fen(["bo", "c"]), [3000; 2]);
         let rest = shop.id.with_lot(1);
         shop.repair(rest, 0, &["a"]);
@@ -112,11 +112,11 @@ fn a_buyer_can_stop_a_plant_that_has_gone_quiet_and_the_count_is_the_plants() {
         assert!(shop.cancel("bo").is_err());
         shop.wait(2 * DAY);
         let job = shop.job("c").id;
-        assert_eq!(shop.step("bo", FairAction::StopJob, job, Some(0)).unwrap_err().field, "count");
-        shop.step("bo", FairAction::StopJob, job, None).unwrap();
+        assert_eq!(shop.step("bo", Action::StopJob, job, Some(0)).unwrap_err().field, "count");
+        shop.step("bo", Action::StopJob, job, None).unwrap();
         assert!(shop.todo("c").contains(&TodoKind::DecideUnplaced));
         match count {
-            Some(_) => shop.step("c", FairAction::StopJob, job, count).unwrap(),
+            Some(_) => shop.step("c", Action::StopJob, job, count).unwrap(),
             None => shop.wait(2 * DAY),
         }
         assert_eq!(shop.fen(["bo", "c"]), [fen; 2]);
@@ -126,21 +126,21 @@ fn a_buyer_can_stop_a_plant_that_has_gone_quiet_and_the_count_is_the_plants() {
 #[test]
 fn pieces_that_were_finished_before_a_cancellation_are_paid_once_they_are_confirmed() {
     for (name, action, count, fen) in [
-        ("bo", FairAction::Concede, None, 10_800),
-        ("c", FairAction::Concede, None, 3000),
-        ("op", FairAction::Rule, Some(5), 6000),
+        ("bo", Action::Concede, None, 10_800),
+        ("c", Action::Concede, None, 3000),
+        ("op", Action::Rule, Some(5), 6000),
     ] {
         let mut shop = running(&["c"]);
         shop.wait(40 * 60);
         shop.report("c", down(MONDAY + 30 * DAY)).unwrap();
         shop.cancel("bo").unwrap();
         let job = shop.t().jobs.iter().rfind(|job| !job.is_current()).unwrap().id;
-        assert!(shop.step("c", FairAction::CorrectCount, job, Some(16)).is_err());
-        shop.step("c", FairAction::CorrectCount, job, Some(13)).unwrap();
+        assert!(shop.step("c", Action::CorrectCount, job, Some(16)).is_err());
+        shop.step("c", Action::CorrectCount, job, Some(13)).unwrap();
         assert_eq!(shop.fen(["bo", "c"]), [3000; 2]);
         shop.step(name, action, job, count).unwrap();
         assert_eq!(shop.fen(["bo", "c"]), [fen; 2]);
-        assert!(shop.step("c", FairAction::CorrectCount, job, Some(1)).is_err());
+        assert!(shop.step("c", Action::CorrectCount, job, Some(1)).is_err());
     }
 }
 
@@ -157,8 +157,8 @@ fn countered() -> Shop {
 #[test]
 fn an_open_counter_gives_neither_side_a_free_stop() {
     let mut shop = countered();
-    assert!(shop.step("bo", FairAction::StopJob, shop.job("a").id, None).is_err());
-    shop.step("a", FairAction::StopJob, shop.job("a").id, None).unwrap();
+    assert!(shop.step("bo", Action::StopJob, shop.job("a").id, None).is_err());
+    shop.step("a", Action::StopJob, shop.job("a").id, None).unwrap();
     assert_eq!(shop.t().lots[0].liable, Some(account("a")));
 }
 
@@ -181,7 +181,7 @@ fn late_parts_earn_their_credit_although_the_rest_is_cancelled() {
     shop.wait(7 * DAY);
     shop.report("c", started(&shop.id, 0)).unwrap();
     shop.wait(HOUR);
-    shop.step("c", FairAction::StopJob, shop.job("c").id, Some(19)).unwrap();
+    shop.step("c", Action::StopJob, shop.job("c").id, Some(19)).unwrap();
     shop.cancel("bo").unwrap();
     assert_eq!(shop.fen(["bo", "c"]), [10_260; 2]);
 }
@@ -195,8 +195,8 @@ fn pieces_can_be_claimed_although_the_cancelled_order_has_no_charge() {
     shop.report("c", down(MONDAY + 30 * DAY)).unwrap();
     shop.cancel("bo").unwrap();
     let job = shop.t().jobs[0].id;
-    shop.step("c", FairAction::CorrectCount, job, Some(18)).unwrap();
-    shop.step("bo", FairAction::Concede, job, None).unwrap();
+    shop.step("c", Action::CorrectCount, job, Some(18)).unwrap();
+    shop.step("bo", Action::Concede, job, None).unwrap();
     assert_eq!(shop.fen(["bo", "c"]), [10_800; 2]);
 }
 
@@ -204,13 +204,13 @@ fn pieces_can_be_claimed_although_the_cancelled_order_has_no_charge() {
 fn a_stop_finishes_the_unreported_operations_before_it() {
     for pieces in [0, 5] {
         let mut reported = running(&["a", "c"]);
-        reported.step("c", FairAction::StopJob, reported.job("c").id, Some(pieces)).unwrap();
+        reported.step("c", Action::StopJob, reported.job("c").id, Some(pieces)).unwrap();
 
         let mut shop = booked(|order| Order { due: MONDAY + 20 * DAY, ..order }, &["a", "c"]);
         shop.until(MONDAY + 12 * HOUR);
         shop.report_dated("c", started(&shop.id, 1), (0, 0), true).unwrap();
         shop.wait(15 * 60);
-        shop.step("c", FairAction::StopJob, shop.job("c").id, Some(pieces)).unwrap();
+        shop.step("c", Action::StopJob, shop.job("c").id, Some(pieces)).unwrap();
 
         assert_eq!(shop.fen(["bo", "a", "c"]), reported.fen(["bo", "a", "c"]));
         assert_eq!(shop.to_send(), reported.to_send());
@@ -230,14 +230,14 @@ fn a_disputed_count_goes_with_the_rest_of_a_stopped_job() {
         shop.wait(15 * 60);
 
         let job = shop.job("c").id;
-        assert_eq!(shop.step("c", FairAction::StopJob, job, Some(19)).unwrap_err().field, "count");
-        shop.step("c", FairAction::StopJob, job, Some(5)).unwrap();
+        assert_eq!(shop.step("c", Action::StopJob, job, Some(19)).unwrap_err().field, "count");
+        shop.step("c", Action::StopJob, job, Some(5)).unwrap();
         let rest = shop.id.with_lot(1);
         let found = shop.outcome_record().open_disagreement(leg).unwrap().clone();
         assert_eq!((found.lot, found.supplier_pieces, found.objector_pieces), (rest, 15, 13));
         assert_eq!(shop.fen(["c"]), [3000]);
 
-        shop.step(if have_turned_up { "c" } else { "a" }, FairAction::Concede, leg, None).unwrap();
+        shop.step(if have_turned_up { "c" } else { "a" }, Action::Concede, leg, None).unwrap();
         shop.repair(rest, 1, &["annex"]);
         assert_eq!(shop.to_send(), ["c bo 5", onward]);
         assert_eq!(shop.fen(["a"]), [750 + if have_turned_up { 9000 } else { 8100 }]);

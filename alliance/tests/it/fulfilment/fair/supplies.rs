@@ -1,7 +1,6 @@
 //! Material, outside steps and delivery in the price. The shaft's twenty blanks weigh 20 kg.
 
 use super::*;
-use millpool_alliance::documents::Extension;
 use millpool_alliance::supplies::{PlantPrices, PriceList, Supplies, SupplyRate};
 
 fn rate(name: &str, fen_per_kg: i64) -> SupplyRate {
@@ -24,7 +23,7 @@ impl Shop {
             revision: self.alliance.state.price_list(&plant).map_or(0, |list| list.revision),
         };
         edit(&mut list);
-        self.run("op", Command::carrying(Extension::PutPrices(PlantPrices { plant, list }.into())))
+        self.run("op", Command::PutPrices(PlantPrices { plant, list }.into()))
     }
 }
 

@@ -199,7 +199,7 @@ impl Checked<'_> {
 
     /// Events that were applied before change nothing.
     fn check_repeated_events(&self) -> Result<(), String> {
-        let Command::Report { plant, outbox, events } = &self.entry.command else { return Ok(()) };
+        let Command::Report { plant, outbox, events, .. } = &self.entry.command else { return Ok(()) };
         let Some(agent) = self.passed.agents().get(plant).filter(|a| a.outbox == *outbox) else {
             return Ok(());
         };

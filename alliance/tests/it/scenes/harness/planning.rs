@@ -86,7 +86,7 @@ impl Checked<'_> {
         for lent in state.offers().values().filter(|offer| offer.standing && !offer.withdrawn) {
             let plant = &state.stations().get(&lent.machine).ok_or("no machine")?.machine.plant;
             let zone = offer::zone(&state.plants().get(plant).ok_or("no plant")?.time_zone)
-                .map_err(|r| r.message)?;
+                .map_err(|r| r.message.to_string())?;
             let shifts = lent.open.without(lent.windows.iter().copied());
             for holiday in state.calendar(plant).days.iter().filter(|day| day.works_as == 0) {
                 let midnight = |day| {

@@ -155,7 +155,9 @@ impl Run {
         let seq = outbox.sent.len() as u64 + 1;
         let event = Event { seq, at, machine, what };
         let name = outbox.name.clone();
-        let report = |events| Some(Command::Report { plant: plant.clone(), outbox: name, events });
+        let report = |events| {
+            Some(Command::Report { plant: plant.clone(), outbox: name, events, sources: Vec::new() })
+        };
         match dice.below(24) {
             0 => return report(vec![Event { seq: dice.of(&[seq + 1, 0, u64::MAX]), ..event }]),
             1 => {
@@ -163,6 +165,7 @@ impl Run {
                     plant: plant.clone(),
                     outbox: "another".into(),
                     events: vec![event],
+                    sources: Vec::new(),
                 });
             }
             // A batch that was delivered before, and nothing new.
