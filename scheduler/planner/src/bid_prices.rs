@@ -3,10 +3,9 @@
 
 use crate::pool::{Pool, repaired_by};
 use crate::view::View;
-use millpool_alliance::documents::Extension;
 use millpool_alliance::learning::bid_prices::{BidPrice, BidPrices};
 use millpool_alliance::line::Station;
-use millpool_alliance::{Booking, Command, Feature, MachineId, Order, State, Status, TICK_S, Terms};
+use millpool_alliance::{Booking, Command, MachineId, Order, State, Status, TICK_S, Terms};
 use millpool_solver::{self as solver, Job, Tick};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -32,10 +31,6 @@ const OVERLOAD_FEN_PER_HOUR: i64 = 24_000;
 /// The command that stores today's prices; None if they are all zero, as before.
 pub fn update(state: &State) -> Option<Command> {
     let state = View::of(state);
-    if !state.has(Feature::BidPrices) {
-        return None;
-    }
-
     let prices = compute(state).unwrap_or_else(|error| {
         metrics::counter!("millpool_solver_errors_total").increment(1);
         tracing::warn!(%error, "the bid prices could not be computed, and are zero");
@@ -45,7 +40,7 @@ pub fn update(state: &State) -> Option<Command> {
         return None;
     }
 
-    Some(Command::carrying(Extension::PutBidPrices(Arc::new(BidPrices { at: state.now(), prices }))))
+    Some(Command::PutBidPrices(Arc::new(BidPrices { at: state.now(), prices })))
 }
 
 fn compute(state: View<'_>) -> Result<Vec<BidPrice>, String> {

@@ -18,6 +18,9 @@ pub enum Failure {
     /// Too many requests are waiting.
     #[error("too many requests at once")]
     Overloaded,
+    /// The leader takes only reports until every node runs its release. Nothing was done.
+    #[error("the cluster is being upgraded")]
+    Upgrading,
     /// It may or may not have been applied.
     #[error("the outcome is unknown")]
     Unknown,

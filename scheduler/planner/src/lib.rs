@@ -15,55 +15,43 @@
 //! | [`optimise`], `own` | Better plans for open pool work, and for members' own orders |
 //! | `cost`, `bid_prices` | What a change to the plan costs, and what machines' hours are worth |
 //! | [`notes`], [`explain`] | Messages for the buyer |
-//! | `released` | Public items kept for compatibility |
+//! | [`quote`] | The search without the request loop, for benchmarks and checks |
 //!
 //! **Invariant:** only this crate knows both the alliance's types and the solver's.
 
-#[doc(hidden)]
 pub mod bid_prices;
 pub mod explain;
 pub mod list;
-#[doc(hidden)]
 pub mod lost_hours;
 pub mod notes;
 pub mod optimise;
-#[doc(hidden)]
 pub mod own;
 pub mod pool;
+pub mod quote;
 pub mod repair;
 
 mod cost;
 mod failure;
 mod orders;
-mod released;
 mod requests;
 mod search;
 #[cfg(test)]
 mod tests;
 mod view;
 
-#[doc(hidden)]
-pub use BookingRequest as Wish;
 pub use failure::Failure;
 /// Waits for the threads of cancelled searches. Call it before the process exits.
 pub use millpool_solver::await_stragglers;
-#[doc(hidden)]
 pub use notes::{learned_notes, with_learned_note};
-pub use orders::BookingRequest;
-#[doc(hidden)]
-pub use orders::{Offers, fulfilment};
-pub use released::{arrange, open_time, proposal, quote};
+pub use orders::{BookingRequest, Offers, Proposal, amendment, fulfilment, remake};
 pub use requests::background::Schedule;
-#[doc(hidden)]
 pub use requests::cpu::Starvation;
 pub use requests::handle::Handle;
 pub use requests::local_quotes::Quotes;
 pub use requests::queue::QUEUE_MAX;
-#[doc(hidden)]
 pub use requests::slow::Booked;
 pub use requests::turns::{TURNS_MAX, Turns, Work};
 pub use requests::upgrade;
-#[doc(hidden)]
 pub use search::PlacementOption;
 
 use crate::clock::Clock;

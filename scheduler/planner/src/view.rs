@@ -1,7 +1,7 @@
 //! What planning may read of the state.
 //!
 //! Searches take a [`View`], and try moves on a [`Scratch`] copy. Neither gives the [`State`] back, so the list below is all that
-//! they depend on. Released functions take a `&State`, and only wrap it or pass it on. The test `planner_view` in
+//! they depend on. Public functions take a `&State`, and only wrap it or pass it on. The test `planner_view` in
 //! `testing/api-lint` checks this, and lists the modules that hold the whole state.
 
 use millpool_alliance::MemberId;
@@ -19,8 +19,8 @@ use millpool_alliance::registry::{Machine, Plant, Policy};
 use millpool_alliance::supplies::{PricedSupplies, Supplies};
 use millpool_alliance::table::Table;
 use millpool_alliance::{
-    Booking, BookingId, Caller, Command, Entry, Feature, MachineId, Move, Obstacle, Operation, Order,
-    Outcome, Place, PlanFigures, PlanKind, PlantId, PrincipalId, Refusal, State, Step, Terms,
+    Booking, BookingId, Caller, Command, Entry, MachineId, Move, Obstacle, Operation, Order, Outcome, Place,
+    PlanFigures, PlanKind, PlantId, PrincipalId, Refusal, State, Step, Terms,
 };
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -53,7 +53,6 @@ impl<'a> View<'a> {
         fn now() -> i64;
         fn revision() -> u64;
         fn plan_revision() -> u64;
-        fn has(feature: Feature) -> bool;
         fn tracks_floor() -> bool;
 
         // Capacity.

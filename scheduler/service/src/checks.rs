@@ -9,7 +9,6 @@ use std::time::Duration;
 
 /// What a finding is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Subject {
     /// Membership, leadership and replication.
     Nodes,
@@ -39,7 +38,6 @@ pub enum Subject {
 
 /// How serious a finding is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Level {
     /// Nothing needs doing. Only `doctor` shows it.
     Ok,
@@ -51,7 +49,6 @@ pub enum Level {
 
 /// One result of a check. Only operators read it, and it never contains a secret or an order's contents.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Finding {
     /// What it is about.
     pub subject: Subject,
@@ -82,7 +79,6 @@ impl Finding {
 
 /// How much a check may do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Depth {
     /// Report what the node already knows, without waiting for anything.
     Known,
@@ -103,7 +99,6 @@ pub trait Check: Send + Sync {
 
 /// The checks of one node. Clones share them.
 #[derive(Clone, Default)]
-#[non_exhaustive]
 pub struct Checks(Arc<Mutex<Vec<Arc<dyn Check>>>>);
 
 impl Checks {

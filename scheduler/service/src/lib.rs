@@ -7,15 +7,11 @@
 //! log.
 
 pub mod api;
-#[doc(hidden)]
 pub mod checks;
 pub mod drawings;
 mod status;
 pub mod today;
 pub mod watch;
-
-#[doc(hidden)]
-pub use consensus::progress::Progress;
 
 use millpool_scheduler_consensus as consensus;
 use millpool_scheduler_planner as planner;

@@ -27,6 +27,8 @@ pub mod reasons {
     pub const OUTCOME_UNKNOWN: &str = "OUTCOME_UNKNOWN";
     /// The node is going down.
     pub const STOPPING: &str = "STOPPING";
+    /// The cluster takes only reports until every node is upgraded; repeat it with the same request id.
+    pub const UPGRADING: &str = "UPGRADING";
     /// No token, or one that is not good.
     pub const UNAUTHENTICATED: &str = "UNAUTHENTICATED";
     /// The watch's start is no longer kept; metadata `compacted_revision` is the oldest that is.
@@ -78,8 +80,8 @@ fn code(reason: Reason) -> Code {
 /// The status of a refusal. Its message gives times as dates; the metadata keeps the API's units.
 pub fn refused(refusal: &Refusal) -> Status {
     let code = code(refusal.reason);
-    let typed = refusal.typed();
-    let (message, mut metadata) = (dated(&typed), HashMap::from_iter(typed.to_metadata()));
+    let typed = &refusal.message;
+    let (message, mut metadata) = (dated(typed), HashMap::from_iter(typed.to_metadata()));
     for (key, value) in
         [("field", &refusal.field), ("value", &refusal.value), ("accepted", &refusal.accepted)]
     {
@@ -165,6 +167,16 @@ pub fn failure(failure: Failure) -> Status {
             msg!("node-overloaded", "the node is overloaded; retry after the delay"),
             &[],
         ),
+        Failure::Upgrading => failed_with(
+            Code::Unavailable,
+            reasons::UPGRADING,
+            msg!(
+                "cluster-upgrading",
+                "the cluster is being upgraded, and takes only reports until every node runs the new release; \
+                 the operator must upgrade the remaining nodes, or remove those that are lost"
+            ),
+            &[],
+        ),
         Failure::Unknown => failed_with(
             Code::DeadlineExceeded,
             reasons::OUTCOME_UNKNOWN,
@@ -191,6 +203,16 @@ pub fn reason(status: &Status) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_upgrade_tells_writers_to_retry() {
+        let status = failure(Failure::Upgrading);
+
+        assert_eq!(status.code(), Code::Unavailable);
+        assert_eq!(reason(&status).as_deref(), Some(reasons::UPGRADING));
+        assert!(status.get_details_retry_info().is_some());
+        assert!(status.message().contains("upgrade the remaining nodes"));
+    }
 
     #[test]
     fn a_message_has_dates_and_its_metadata_the_fields_unit() {

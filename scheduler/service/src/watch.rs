@@ -12,7 +12,7 @@ use tokio::sync::watch;
 /// Revisions that are kept for watchers who come back.
 pub const REVISIONS_KEPT: usize = 20_000;
 /// Revisions that one poll of a watcher takes at most.
-pub const REVISIONS_PER_POLL: usize = 256;
+pub(crate) const REVISIONS_PER_POLL: usize = 256;
 
 /// One revision and what it changed.
 pub type Revised = (u64, Arc<Changes>);
@@ -96,7 +96,7 @@ impl History {
     }
 
     /// Waits for the first change after `revision`; false when the node has stopped.
-    pub async fn wait_after(&self, revision: u64) -> bool {
+    pub(crate) async fn wait_after(&self, revision: u64) -> bool {
         let mut newest = self.newest.clone();
         newest.wait_for(|at| *at > revision).await.is_ok()
     }

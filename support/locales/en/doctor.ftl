@@ -32,7 +32,6 @@ doctor-two-voters = The cluster has two voting nodes, so it stops if either fail
 doctor-cli-two-voters-remedy = Add a third node with 'millpool nodes add'
 doctor-unreachable = Node { $node } does not respond at { $address }: { $cause }
 doctor-unreachable-remedy = On that server, run 'systemctl status millpool-scheduler', read its log and check the firewall. If it is lost for good, follow "Replace a node" in docs/operators/servers.md
-doctor-start-nodes = Start the stopped nodes, read their logs, and check the network
 doctor-learner = Node { $node } does not vote
 doctor-cli-learner-remedy = Wait until it has caught up, or repeat 'millpool nodes add' for it
 doctor-cut-off = Node { $node } runs, but does not follow the leader
@@ -47,11 +46,7 @@ doctor-drill = This is a drill copy: it sends no webhook, mail or remote command
 
 doctor-versions-ok = Every responding node runs { $release }, with storage format { $format }
 doctor-versions-differ = The nodes run different releases: { $releases }
-doctor-earlier-release = These nodes run a release before 0.2.0, which cannot check itself: { $nodes }
-doctor-no-checks = The cluster runs { $version }, which has no checks. Clocks, disks, stores, backups, mail and agents were not checked
 doctor-upgrade-remedy = Install the same, newest release on every node, one node at a time
-doctor-format-held = The setting format_max holds the cluster at storage format { $held }, so the features of format { $newest } are off
-doctor-format-held-remedy = Once you no longer need a rollback, remove format_max and restart the nodes one at a time
 
 ## Clocks
 

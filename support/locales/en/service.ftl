@@ -62,6 +62,7 @@ accepted-uploaded-program = this program was not completely uploaded in this ses
 node-not-leader = this node is not the leader; the leader is “{ $address }”
 node-overloaded = the node is overloaded; retry after the delay
 outcome-unknown = the request may or may not have been applied; retry it with the same request id
+cluster-upgrading = the cluster is being upgraded, and takes only reports until every node runs the new release; the operator must upgrade the remaining nodes, or remove those that are lost
 node-stopping = the node is shutting down
 accepted-feed-cursor = the cursor { $value } is not valid; use that of an earlier event, “latest”, or none
 accepted-own-reference-of-plant = { $value } is an order of another plant of your company; use another reference

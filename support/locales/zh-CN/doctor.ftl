@@ -29,7 +29,6 @@ doctor-two-voters = 集群只有两个投票节点，任何一个故障都会导
 doctor-cli-two-voters-remedy = 请用“millpool nodes add”添加第三个节点
 doctor-unreachable = 节点 { $node }（{ $address }）没有响应：{ $cause }
 doctor-unreachable-remedy = 请在该服务器上运行“systemctl status millpool-scheduler”，查看日志并检查防火墙。如该节点已无法恢复，请按 docs/operators/servers.md 中的“Replace a node”一节操作
-doctor-start-nodes = 请启动已停止的节点，查看其日志并检查网络
 doctor-learner = 节点 { $node } 尚未参与投票
 doctor-cli-learner-remedy = 请等待其同步完成，或对该节点再次运行“millpool nodes add”
 doctor-cut-off = 节点 { $node } 正在运行，但未能与主节点同步
@@ -44,11 +43,7 @@ doctor-drill = 这是演练副本，不会发送 Webhook、邮件或远程指令
 
 doctor-versions-ok = 所有响应的节点均运行 { $release }，存储格式为 { $format }
 doctor-versions-differ = 各节点运行的版本不一致：{ $releases }
-doctor-earlier-release = 以下节点的版本早于 0.2.0，无法自检：{ $nodes }
-doctor-no-checks = 集群运行的 { $version } 版不支持自检，时钟、磁盘、存储、备份、邮件和采集代理均未检查
 doctor-upgrade-remedy = 请逐个将所有节点升级到同一最新版本
-doctor-format-held = 配置项 format_max 将集群限制在存储格式 { $held }，格式 { $newest } 的功能未启用
-doctor-format-held-remedy = 确认无需回退后，请删除 format_max 并逐个重启节点
 
 ## Clocks
 

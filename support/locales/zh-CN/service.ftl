@@ -62,6 +62,7 @@ accepted-uploaded-program = 该程序尚未在本次会话中上传完成，请�
 node-not-leader = 本节点不是主节点，主节点为“{ $address }”
 node-overloaded = 服务器繁忙，请稍后重试
 outcome-unknown = 无法确认请求是否已生效，请使用同一请求编号重试
+cluster-upgrading = 集群正在升级，在所有节点都运行新版本之前只接收报工；请运营方升级其余节点，或移除已失效的节点
 node-stopping = 节点正在关闭
 accepted-feed-cursor = 游标{ $value }无效，请使用之前事件的游标、latest，或留空
 accepted-own-reference-of-plant = { $value }是本企业其他工厂的工单，请换一个单号

@@ -34,7 +34,7 @@ pub enum Question {
 #[derive(Clone, Debug)]
 pub struct Relaxation {
     /// The constraint.
-    pub what: String,
+    pub what: Message,
     /// Planned completion with it, seconds since the Unix epoch.
     pub completes_at: i64,
     /// Price with it, fen.
@@ -45,7 +45,7 @@ pub struct Relaxation {
 #[derive(Clone, Debug, Default)]
 pub struct Explanation {
     /// In sentences, the most binding first.
-    pub reasons: Vec<String>,
+    pub reasons: Vec<Message>,
     /// Which requirements exclude which machines.
     pub obstacles: Vec<Obstacle>,
     /// What would help, cheapest first.
@@ -61,7 +61,7 @@ pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explan
         Question::Order(_) => Vec::new(),
     };
     if let Some(reason) = missing_report(state, &lots) {
-        explanation.reasons.push(reason.into_sentence());
+        explanation.reasons.push(reason);
 
         // Its plan then explains nothing, and no other place would help.
         if has_working_machines(state, &lots) {
@@ -76,34 +76,32 @@ pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explan
         return Ok(explanation);
     }
 
-    let (order, booking) =
-        match question {
-            Question::Booking(booking) => {
-                // The lot that has no place, or else completes last, decides when the booking is complete.
-                let whole = Whole::of(&lots);
-                let last = whole.and_then(|whole| {
-                    whole.current().max_by_key(|lot| lot.completes_at().unwrap_or(i64::MAX))
-                });
-                let last = last.unwrap_or(booking);
-                explanation.reasons.extend(
-                    last.completes_at().and_then(|end| notes::late(&last.order, end)).map(|note| note.text),
-                );
-                if last.is_split {
-                    let (count, number) = (lots.len(), last.id.lot() + 1);
-                    explanation.reasons.push(msg!(
+    let (order, booking) = match question {
+        Question::Booking(booking) => {
+            // The lot that has no place, or else completes last, decides when the booking is complete.
+            let whole = Whole::of(&lots);
+            let last = whole
+                .and_then(|whole| whole.current().max_by_key(|lot| lot.completes_at().unwrap_or(i64::MAX)));
+            let last = last.unwrap_or(booking);
+            explanation.reasons.extend(
+                last.completes_at().and_then(|end| notes::late(&last.order, end)).map(|note| note.text),
+            );
+            if last.is_split {
+                let (count, number) = (lots.len(), last.id.lot() + 1);
+                explanation.reasons.push(msg!(
                     "explain-sub-lots",
                     "it has {count} sub-lots; the rest is about sub-lot {number}, which completes last",
                     count,
                     number
-                ).into_sentence());
-                }
-                (&last.order, Some(last))
+                ));
             }
-            Question::Order(order) => {
-                state.check_order(order)?;
-                (order, None)
-            }
-        };
+            (&last.order, Some(last))
+        }
+        Question::Order(order) => {
+            state.check_order(order)?;
+            (order, None)
+        }
+    };
     for k in 0..order.route.len() {
         explanation.obstacles.extend(state.obstacles(order, k));
     }
@@ -119,7 +117,7 @@ pub fn explain(state: &State, pool: &Pool, question: &Question) -> Result<Explan
     if status.is_some() || booking.is_none() {
         bottleneck(state, pool, order, &mut reasons);
     }
-    explanation.reasons.extend(reasons.into_iter().map(Message::into_sentence));
+    explanation.reasons.extend(reasons);
     let baseline: Vec<_> = options.iter().flatten().map(measures).chain(status).collect();
     relax(state, pool, order, &baseline, &mut explanation.relaxations);
     Ok(explanation)
@@ -191,9 +189,9 @@ fn measures(option: &Candidate) -> (i64, i64) {
 /// Describes a booking's status, and returns its completion and price.
 fn status(state: View<'_>, booking: &Booking, reasons: &mut Vec<Message>) -> Option<(i64, i64)> {
     for d in booking.disturbances.iter().rev().take(3) {
-        // The released kinds have no word for a job that was declined, stopped or given new times.
+        // The kinds have no word for a job that was declined, stopped or given new times.
         let is_about_job = matches!(
-            DisturbanceCause::of(d),
+            d.cause,
             Some(
                 DisturbanceCause::JobDeclined
                     | DisturbanceCause::JobTakenBack
@@ -287,7 +285,7 @@ fn fits(order: &Order, options: &Result<Vec<Candidate>, Refusal>) -> Option<Mess
                 }
             })
         }
-        Err(refusal) => Some(refusal.typed()),
+        Err(refusal) => Some(refusal.message.clone()),
     }
 }
 
@@ -380,7 +378,7 @@ fn relax(state: View<'_>, pool: &Pool, order: &Order, baseline: &[(i64, i64)], f
         let Ok(options) = search::all_options(state, pool, &relaxed, &terms()) else { continue };
         let is_gain = |(at, fen): &(i64, i64)| baseline.iter().all(|known| *at < known.0 || *fen < known.1);
         if let Some((completes_at, price_fen)) = options.iter().map(measures).find(is_gain) {
-            found.push(Relaxation { what: what.into_sentence(), completes_at, price_fen });
+            found.push(Relaxation { what, completes_at, price_fen });
         }
     }
     found.sort_by_key(|r| (r.price_fen, r.completes_at));

@@ -22,7 +22,7 @@ pub(crate) fn with_search(
                 return explanation;
             };
             let split = quoted.options.first().and_then(|option| notes::split(&option.candidate.sub_lots));
-            let found: Vec<String> = split.into_iter().chain(quoted.notes).map(|note| note.text).collect();
+            let found = split.into_iter().chain(quoted.notes).map(|note| note.text);
             explanation.reasons.splice(0..0, found);
         }
         Question::Booking(booking) => {
@@ -49,7 +49,7 @@ pub(crate) fn with_search(
                 };
                 let (completes_at, price_fen) = measures(&found);
                 explanation.relaxations.push(Relaxation {
-                    what: what.into_sentence(),
+                    what,
                     completes_at,
                     price_fen: price_fen + after.agreed_overtime_fen(booking.id),
                 });

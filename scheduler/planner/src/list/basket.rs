@@ -11,7 +11,6 @@ use crate::search::AllowedMoves;
 use millpool_alliance::command::Caller;
 
 /// Which dates a basket's lines are promised.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BasketDates {
     /// Those of a list, which leave the pool the time until each due date.
@@ -77,7 +76,6 @@ impl Search {
 impl Handle {
     /// Plans `chosen` as [`Handle::plan_list`] does, and each alternative as if it were the only order. It skips the integer
     /// program, which can take seconds, and does not wait behind long lists.
-    #[doc(hidden)]
     pub async fn plan_basket(
         &self,
         caller: &Caller,

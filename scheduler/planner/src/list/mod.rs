@@ -19,7 +19,6 @@ use crate::notes::Note;
 use crate::orders::BookingRequest;
 use crate::pool::Pool;
 use crate::search::{Candidate, PlacementOption};
-#[doc(hidden)]
 pub use basket::BasketDates;
 pub(crate) use commit::acquire;
 use millpool_alliance::arrange::{Layout, Lot};
@@ -38,7 +37,6 @@ use trial::{Base, Trial};
 
 /// One order of a list.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Item {
     /// Its row in the list.
     pub row: usize,
@@ -77,7 +75,6 @@ impl Item {
     }
 
     /// Has it refused if its buyer has booked this line.
-    #[doc(hidden)]
     pub fn booking_once(self, unique: Option<OrderLine>) -> Item {
         Item { unique, ..self }
     }
@@ -95,7 +92,6 @@ impl Item {
     }
 
     /// The same with the overtime that its lots need.
-    #[doc(hidden)]
     pub fn with_overtime(self, claims: Vec<Claim>) -> Item {
         Item { claims, ..self }
     }
@@ -117,12 +113,10 @@ impl Item {
 
 /// An order with its place in a plan.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Planned {
     /// What to book.
     pub item: Item,
     /// Its lots, overtime and forecast.
-    #[doc(hidden)]
     pub placement: PlacementOption,
     /// Its assignments, and its price without a premium for overtime.
     pub option: Candidate,
@@ -134,7 +128,6 @@ pub struct Planned {
 
 /// The plan for a list.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct ListPlan {
     /// The orders that can be booked, in the sequence in which to book them.
     pub planned: Vec<Planned>,

@@ -329,7 +329,7 @@ impl<'a> Trial<'a> {
         self.booked.insert(item.row, whole.first.id);
         let promised_by = whole.promise().by;
         let terms = Terms { promised_by: Some(promised_by), ..item.terms.clone() };
-        let mut notes = notes::of_booking_in(&self.state, whole, &terms);
+        let mut notes = notes::of_booking(&self.state, whole, &terms);
         notes.extend(
             (!layout.moves.is_empty())
                 .then(notes::moved_other_work)

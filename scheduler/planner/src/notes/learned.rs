@@ -42,7 +42,6 @@ fn short_times_note(state: View<'_>, buyer: &PrincipalId, order: &Order) -> Opti
 }
 
 /// Why a job with such times waits for its plant.
-#[doc(hidden)]
 pub fn of_review(times: ShortTimes) -> Note {
     let text = msg!(
         "note-review-short-times",

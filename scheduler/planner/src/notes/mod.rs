@@ -3,7 +3,6 @@
 mod learned;
 pub(crate) mod wording;
 
-#[doc(hidden)]
 pub use learned::{learned_notes, of_review, with_learned_note};
 
 use crate::view::View;
@@ -18,27 +17,18 @@ pub struct Note {
     /// What it is about.
     pub code: &'static str,
     /// One or two sentences.
-    pub text: String,
+    pub text: Message,
 }
 
 impl Note {
     pub(crate) fn new(code: &'static str, text: Message) -> Note {
-        Note { code, text: text.into_sentence() }
+        Note { code, text }
     }
 }
 
 /// For a booking that was just made or amended within `terms`.
-pub fn of_booking(whole: Whole<'_>, terms: &Terms) -> Vec<Note> {
-    of_promise(whole, terms, None)
-}
-
-/// [`of_booking`] with the lead time that a plant has stated for it.
-#[doc(hidden)]
-pub fn of_booking_in(state: &State, whole: Whole<'_>, terms: &Terms) -> Vec<Note> {
-    of_promise(whole, terms, View::of(state).earliest_promise(&whole.first.order))
-}
-
-fn of_promise(whole: Whole<'_>, terms: &Terms, earliest: Option<i64>) -> Vec<Note> {
+pub fn of_booking(state: &State, whole: Whole<'_>, terms: &Terms) -> Vec<Note> {
+    let earliest = View::of(state).earliest_promise(&whole.first.order);
     let (order, by) = (&whole.first.order, whole.promise().by);
     let Some(completes_at) = whole.completes_at() else { return Vec::new() };
     let sizes: Vec<i64> = whole.lots.iter().map(|lot| lot.order.quantity).collect();
@@ -76,7 +66,6 @@ pub(crate) fn lead_time(order: &Order, completes_at: i64, earliest: Option<i64>)
 }
 
 /// Why an order misses its due date: a plant's lead time, or else its plan.
-#[doc(hidden)]
 pub fn of_date(order: &Order, completes_at: i64, earliest: Option<i64>) -> Option<Note> {
     lead_time(order, completes_at, earliest).or_else(|| late(order, completes_at))
 }
@@ -152,10 +141,9 @@ pub(crate) fn advised(mut refusal: Refusal, advice: Option<&Note>) -> Refusal {
         refusal.message = msg!(
             "refusal-with-advice",
             "{refusal}. {advice}",
-            refusal = refusal.typed(),
-            advice = Message::of_sentence(&advice.text)
-        )
-        .into_sentence();
+            refusal = refusal.message.clone(),
+            advice = advice.text.clone()
+        );
     }
     refusal
 }

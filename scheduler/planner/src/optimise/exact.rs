@@ -10,7 +10,6 @@ pub(super) const PART_LIMIT: Duration = Duration::from_secs(1);
 
 /// What the exact solves of one kind have achieved.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct Tally {
     /// Models solved.
     pub solves: u64,
@@ -24,7 +23,6 @@ pub struct Tally {
 
 /// The exact solves of all rounds so far.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct Tallies {
     /// Of a plant's next day.
     pub plants: Tally,

@@ -1,7 +1,6 @@
 //! Optimisation: the open work as the solver's [`Problem`], the [`Optimiser`] that searches it, and the [`Pending`] result that is
 //! committed in independent groups of moves. Nothing here waits or reads a clock; `background` runs the rounds.
 
-#[doc(hidden)]
 pub mod comparison;
 mod descent;
 mod exact;
@@ -17,7 +16,6 @@ mod proofs;
 mod tests;
 mod trial;
 
-#[doc(hidden)]
 pub use exact::{Tallies, Tally};
 pub use export::Export;
 pub use optimiser::Optimiser;
@@ -34,7 +32,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The least saving that justifies changing a plant's dispatch list, fen.
-pub const SAVING_MIN_FEN: i64 = 1_000;
+pub(crate) const SAVING_MIN_FEN: i64 = 1_000;
 /// Most moves in one entry, so that it fits the log whatever their ids.
 const MOVES_PER_ENTRY: usize = 2000;
 /// The length of a plant's next day, seconds.
@@ -159,7 +157,7 @@ impl Problem {
     }
 
     /// Operations that can move.
-    pub fn movable(&self) -> usize {
+    pub(crate) fn movable(&self) -> usize {
         self.instance.jobs.iter().flat_map(|job| &job.ops).filter(|op| op.fixed.is_none()).count()
     }
 

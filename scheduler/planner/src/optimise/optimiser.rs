@@ -64,7 +64,6 @@ impl Optimiser {
     }
 
     /// For benchmarks.
-    #[doc(hidden)]
     pub fn tallies(&self) -> Tallies {
         self.tallies
     }

@@ -10,7 +10,6 @@ use std::time::Duration;
 
 /// The result for one part of the plan.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Proof {
     /// The plants of its movable operations.
     pub plants: BTreeSet<PlantId>,
@@ -28,7 +27,6 @@ pub struct Proof {
 
 /// What is proven about a plan. Parts in which nothing can move are left out.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Proofs {
     /// The end of the next day, seconds since the Unix epoch.
     pub until: i64,

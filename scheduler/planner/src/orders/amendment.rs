@@ -7,7 +7,7 @@ use crate::view::View;
 use millpool_alliance::arrange::{Change, Layout, Lot};
 use millpool_alliance::lots::Whole;
 use millpool_alliance::overtime::PlanChange;
-use millpool_alliance::{BookingId, Caller, Command, Feature, Objective, Order, Refusal, State, Terms};
+use millpool_alliance::{BookingId, Caller, Command, Objective, Order, Refusal, State, Terms};
 use std::sync::Arc;
 
 /// An amendment. Work stays where it is if only dates and limits change and it still meets them, or if it may have begun;
@@ -19,7 +19,6 @@ pub fn amendment(
     order: Arc<Order>,
     terms: &Terms,
 ) -> Result<Proposal, Refusal> {
-    state.require(Feature::SubLots, "amending a booking")?;
     let lots = state.lots_to_amend(caller, &booking)?;
     let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(&booking))?;
     state.check_order(&order)?;
@@ -44,9 +43,7 @@ fn with_booked_material(old: &Order, new: Arc<Order>) -> Arc<Order> {
     if old.material != new.material {
         return new;
     }
-    Arc::new(
-        Order { material_ids: old.material_ids.clone(), ..Order::clone(&new) }.with_supplies(new.supplies()),
-    )
+    Arc::new(Order { material_ids: old.material_ids.clone(), ..Order::clone(&new) })
 }
 
 struct Amendment<'a> {
@@ -181,8 +178,7 @@ impl Amendment<'_> {
     }
 
     fn request_by_due_date<'n>(&'n self, order: &'n Order) -> PlacementRequest<'n> {
-        let overtime = self.state.has(Feature::CombinedOvertime);
-        PlacementRequest::new(order, self.terms, AllowedMoves { overtime, ..AllowedMoves::of(order) })
+        PlacementRequest::new(order, self.terms, AllowedMoves::of(order))
     }
 
     fn kept(&self) -> Result<Choice, Refusal> {
@@ -268,21 +264,27 @@ impl Amendment<'_> {
     fn command(&self, keeps_lots: bool, option: &PlacementOption) -> Command {
         let command = self.arrange(keeps_lots, option.layout.clone());
         let had_overtime = !self.state.overtime_of(self.whole.first.id).is_empty();
-        if !self.state.has(Feature::CombinedOvertime) || option.claims.is_empty() && !had_overtime {
+        if option.claims.is_empty() && !had_overtime {
             return command;
         }
 
-        Command::of_plan_change(PlanChange {
-            command,
-            claims: option.claims.clone(),
-            rescued: None,
-            sub_lots: Vec::new(),
-            times_queues: false,
-        })
+        Command::ChangePlan(
+            PlanChange {
+                command,
+                claims: option.claims.clone(),
+                rescued: None,
+                sub_lots: Vec::new(),
+                times_queues: false,
+            }
+            .into(),
+        )
     }
 
     fn choice(&self, command: Command) -> Result<Choice, Refusal> {
-        let claims = command.plan_change().map(|change| change.claims.clone()).unwrap_or_default();
+        let claims = match &command {
+            Command::ChangePlan(change) => change.claims.clone(),
+            _ => Vec::new(),
+        };
         let (proposal, after) = Proposal::with_state_after(self.state, self.caller, command)?;
         let option = Whole::of(&proposal.lots)
             .and_then(|whole| PlacementOption::of_booked(View::of(&after), whole, Vec::new(), claims));

@@ -8,7 +8,7 @@ use millpool_alliance::arrange::{Change, Layout};
 use millpool_alliance::order::LOTS_MAX;
 use millpool_alliance::overtime::Claim;
 use millpool_alliance::{
-    Booking, Caller, Command, Feature, MachineId, Order, PrincipalId, Reason, Refusal, State, Terms,
+    Booking, Caller, Command, MachineId, Order, PrincipalId, Reason, Refusal, State, Terms,
 };
 use std::sync::Arc;
 
@@ -33,29 +33,38 @@ impl BookingRequest {
         BookingRequest { buyer: buyer.id.clone(), order, terms, quoted: None, hold_s: 0 }
     }
 
-    /// The command for the best option, for benchmarks. Other work moves only if it `may_move`.
-    #[doc(hidden)]
-    pub fn best_command(&self, state: &State, pool: &Pool, may_move: bool) -> Result<Command, Refusal> {
+    /// The best option that the state accepts, for benchmarks and checks. Other work moves only if it `may_move`.
+    pub fn best_option(
+        &self,
+        state: &State,
+        pool: &Pool,
+        may_move: bool,
+    ) -> Result<PlacementOption, Refusal> {
         let allowed = AllowedMoves { moves: may_move, ..AllowedMoves::of(&self.order) };
-        self.command_for(View::of(state), pool, self.placement_request(allowed))
+        self.best_for(View::of(state), pool, self.placement_request(allowed))
+    }
+
+    /// The command that books that option.
+    pub fn best_command(&self, state: &State, pool: &Pool, may_move: bool) -> Result<Command, Refusal> {
+        let best = self.best_option(state, pool, may_move)?;
+        Ok(self.command(best.layout, best.claims))
     }
 
     /// The same for a buyer who names no objective.
-    #[doc(hidden)]
     pub fn balanced_command(&self, state: &State, pool: &Pool) -> Result<Command, Refusal> {
         let request = self.placement_request(AllowedMoves::of(&self.order));
-        self.command_for(View::of(state), pool, request.for_booking(true))
+        let best = self.best_for(View::of(state), pool, request.for_booking(true))?;
+
+        Ok(self.command(best.layout, best.claims))
     }
 
-    fn command_for(
+    fn best_for(
         &self,
         state: View<'_>,
         pool: &Pool,
         request: PlacementRequest<'_>,
-    ) -> Result<Command, Refusal> {
-        let best = plan_booking(state, pool, &crate::operator(), self, request).options?.swap_remove(0);
-
-        Ok(self.command(best.layout, best.claims))
+    ) -> Result<PlacementOption, Refusal> {
+        Ok(plan_booking(state, pool, &crate::operator(), self, request).options?.swap_remove(0))
     }
 
     pub(crate) fn placement_request(&self, allowed: AllowedMoves) -> PlacementRequest<'_> {
@@ -121,7 +130,7 @@ impl Planned {
             .options
             .as_ref()
             .map_or_else(search::may_overcome, |options| options[0].promised_by > wanted_by);
-        if !may_help || free.lots_max() == request.order.lots_max() || !state.has(Feature::SubLots) {
+        if !may_help || free.lots_max() == request.order.lots_max() {
             return self;
         }
 

@@ -14,7 +14,6 @@ use millpool_scheduler_store::wire::booking::own_line;
 use std::collections::BTreeSet;
 
 /// The state after a command.
-#[doc(hidden)]
 pub fn after(state: &State, caller: &Caller, command: Command) -> Result<State, Refusal> {
     let (mut after, entry) =
         (state.clone(), Entry { at: state.now(), caller: caller.clone(), request: None, command });
@@ -42,7 +41,6 @@ pub fn preview(state: &State, caller: &Caller, act: &Act) -> Result<State, Refus
 }
 
 /// The state after the repair of a booking.
-#[doc(hidden)]
 pub fn repaired(mut state: State, booking: BookingId) -> State {
     for id in state.lots(&booking).iter().map(|lot| lot.id) {
         let lot = state.bookings().get(&id).filter(|lot| repair::is_needed(&state, lot));
@@ -171,7 +169,7 @@ fn plant_notes(state: &State, order: &Order, options: &[PlacementOption]) -> Vec
         if !state.missing_of_site(plant).is_empty() {
             incomplete.insert(state.plant_name(plant));
         }
-        let delivers = order.supplies().delivery && number % order.route.len() == 0;
+        let delivers = order.supplies.delivery && number % order.route.len() == 0;
         let rate = state.price_list(plant).and_then(|list| list.delivery.as_ref());
         areas.extend(
             rate.filter(|rate| delivers && !rate.name.is_empty())
@@ -213,7 +211,7 @@ fn mass_note(order: &Order) -> Option<Note> {
     let mm3: f64 = [order.size.x_mm, order.size.y_mm, order.size.z_mm].map(f64::from).iter().product();
     let solid = mm3 / 1000.0 * g_per_cm3 * if is_round { std::f64::consts::FRAC_PI_4 } else { 1.0 };
     let is_usual = (0.7 * solid..=1.5 * solid + 1.0).contains(&(order.mass_g as f64));
-    (order.supplies().material && !is_usual).then(|| {
+    (order.supplies.material && !is_usual).then(|| {
         let text = msg!(
             "note-mass-unusual",
             "The material is priced for {mass_g} g a piece, but a solid blank of this size has about {solid_g} g. Enter the blank's mass, not the finished part's.",

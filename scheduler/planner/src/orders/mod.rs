@@ -3,7 +3,6 @@
 
 mod amendment;
 mod booking;
-#[doc(hidden)]
 pub mod fulfilment;
 mod plants;
 mod proposal;
@@ -14,6 +13,6 @@ pub use amendment::amendment;
 pub use booking::BookingRequest;
 pub(crate) use booking::plan_booking;
 pub use proposal::Proposal;
-pub use quote::{Offers, Quoted};
+pub use quote::Offers;
 pub(crate) use quote::{fast_offers, offers, offers_after, plain_offers};
 pub use remake::remake;

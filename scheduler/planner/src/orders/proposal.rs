@@ -31,7 +31,7 @@ impl Proposal {
         let mut after = state.clone();
         let reply = after.attempt(state.revision() + 1, &entry)?.result?;
 
-        let fee_fen = match entry.command.without_overtime() {
+        let fee_fen = match entry.command.base() {
             Command::Arrange { change: Change::Amend { keeps_lots: false, .. }, .. } => {
                 state.amendment_fee_fen(caller, reply.lots())
             }
@@ -55,13 +55,14 @@ impl Proposal {
     }
 
     fn edited(mut self, edit: impl FnOnce(&mut Change, &mut Layout)) -> Proposal {
-        let mut change = self.command.plan_change().cloned();
-        if let Command::Arrange { change, layout } =
-            change.as_mut().map_or(&mut self.command, |change| &mut change.command)
-        {
+        let base = match &mut self.command {
+            Command::ChangePlan(change) => &mut Arc::make_mut(change).command,
+            command => command,
+        };
+        if let Command::Arrange { change, layout } = base {
             edit(change, layout);
         }
 
-        Proposal { command: change.map_or(self.command, Command::of_plan_change), ..self }
+        self
     }
 }

@@ -3,28 +3,14 @@
 use super::booking::{BookingRequest, plan_booking};
 use crate::notes::{self, Note};
 use crate::pool::Pool;
-use crate::search::{
-    self, AllowedMoves, Candidate, FirstPass, OPTIONS_MAX, PlacementOption, PlacementRequest,
-};
+use crate::search::{self, AllowedMoves, FirstPass, OPTIONS_MAX, PlacementOption, PlacementRequest};
 use crate::view::View;
 use millpool_alliance::{Caller, Objective, Order, Refusal, Terms};
 use std::sync::Arc;
 
 /// Options with what would be promised, as of a moment.
-pub struct Quoted {
-    /// The alliance's clock, seconds since the Unix epoch.
-    pub now: i64,
-    /// The options, soonest first, each with what would be promised, seconds since the Unix epoch.
-    pub options: Vec<(Candidate, i64)>,
-    /// Notes from the search.
-    pub notes: Vec<Note>,
-}
-
-/// The successor of [`Quoted`], whose options may have overtime.
-#[doc(hidden)]
-#[non_exhaustive]
 pub struct Offers {
-    /// The alliance's clock.
+    /// The alliance's clock, seconds since the Unix epoch.
     pub now: i64,
     /// Soonest first.
     pub options: Vec<PlacementOption>,
@@ -69,12 +55,6 @@ impl Offers {
             is_ordinary: false,
             first_pass: None,
         }
-    }
-
-    /// The released form, for offers without overtime.
-    pub(crate) fn into_quoted(self) -> Quoted {
-        let options = self.options.into_iter().map(|option| (option.candidate, option.promised_by)).collect();
-        Quoted { now: self.now, options, notes: self.notes }
     }
 }
 

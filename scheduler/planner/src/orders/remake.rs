@@ -5,11 +5,10 @@ use super::proposal::Proposal;
 use crate::search::{AllowedMoves, PlacementOption, PlacementRequest};
 use millpool_alliance::arrange::Change;
 use millpool_alliance::lots::Whole;
-use millpool_alliance::{BookingId, Caller, Command, Feature, Refusal, State, Terms};
+use millpool_alliance::{BookingId, Caller, Command, Refusal, State, Terms};
 
 /// The remake of the pieces missing from a short delivery.
 pub fn remake(state: &State, caller: &Caller, booking: BookingId) -> Result<Proposal, Refusal> {
-    state.require(Feature::SubLots, "a remake")?;
     let lots = state.lots_for(caller, &booking)?;
     let whole = Whole::of(&lots).ok_or_else(|| Refusal::unknown_booking(&booking))?;
     let mut order = state.remake_order(whole)?;

@@ -49,7 +49,6 @@ pub fn search_time(request: &OwnRequest, seconds: u32) -> Duration {
 
 impl Handle {
     /// Plans a change for at most `seconds`, or for a time that suits its size if that is 0. None if it was cancelled.
-    #[doc(hidden)]
     pub async fn plan_own_work(
         &self,
         caller: &Caller,
@@ -72,7 +71,6 @@ impl Handle {
     }
 
     /// Searches for the packages that improve on a `replan`. None if it was cancelled.
-    #[doc(hidden)]
     pub async fn catch_up(
         &self,
         replan: Arc<Preview>,
@@ -92,7 +90,6 @@ impl Handle {
     }
 
     /// Commits a draft, unless it would now make an order late that its preview shows on time.
-    #[doc(hidden)]
     pub async fn apply_own_work(
         &self,
         caller: Caller,
@@ -109,7 +106,6 @@ impl Handle {
     }
 
     /// Commits an edit in as many parts as it needs.
-    #[doc(hidden)]
     pub async fn commit_own_edit(
         &self,
         caller: Caller,
@@ -119,7 +115,7 @@ impl Handle {
         let mut outcome = Err(Failure::Unknown);
         for part in edit.into_parts() {
             let request = request.clone().filter(|_| !part.has_more);
-            outcome = Ok(self.execute(caller.clone(), request, Command::of_own_edit(part)).await?);
+            outcome = Ok(self.execute(caller.clone(), request, Command::OwnEdit(part.into())).await?);
         }
         outcome
     }

@@ -2,7 +2,7 @@
 
 use crate::view::View;
 use millpool_alliance::own::{Edit, OwnPlan};
-use millpool_alliance::{Feature, MachineId, Refusal};
+use millpool_alliance::{MachineId, Refusal};
 use std::collections::BTreeSet;
 
 /// An edit that was previewed as `shown`, for today's state. Refuses it if the member has changed one of its
@@ -18,7 +18,7 @@ pub(super) fn onto(state: View<'_>, edit: &Edit, shown: &OwnPlan<'_>, base: Base
     let plants: BTreeSet<_> = edit.plants(own.book);
     let is_changed =
         own.book.sites.iter().any(|site| site.revision > base.revision && plants.contains(&site.plant));
-    if is_changed || plants.is_empty() || !state.has(Feature::OwnPlantRevisions) {
+    if is_changed || plants.is_empty() {
         return Err(Edit::outdated());
     }
 

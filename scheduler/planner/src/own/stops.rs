@@ -4,7 +4,6 @@
 
 use super::search::{Candidate, Search};
 use super::{makes_late, sequence};
-use millpool_alliance::Feature;
 use millpool_alliance::own::{Edit, OwnPlan, RunningLot, Stage, Stop};
 use std::collections::BTreeMap;
 
@@ -12,7 +11,7 @@ use std::collections::BTreeMap;
 const REPAIR_WAIT_S: i64 = 86_400;
 /// A lot that could go on for less working time than this is stopped now.
 const RUN_MIN_S: i64 = 3600;
-/// Before format 20, a lot can only be stopped now. It is not if its machine would then idle this long.
+/// A sub-lot can only be stopped now. It is not if its machine would then idle this long.
 const IDLE_MAX_S: i64 = 4 * 3600;
 
 /// A running lot, and when it must have given way.
@@ -68,7 +67,7 @@ fn stop_for(search: &Search<'_>, own: &OwnPlan<'_>, Wanted { lot, by }: Wanted<'
     if lot.is_stranded || working_s < RUN_MIN_S {
         return Some(stop_now(lot));
     }
-    if !search.state.has(Feature::OwnPieces) || lot.of.record.sub_lot.is_some() {
+    if lot.of.record.sub_lot.is_some() {
         return (working_s <= IDLE_MAX_S).then(|| stop_now(lot));
     }
 
@@ -89,10 +88,6 @@ fn end_of(candidate: &Candidate, stop: Stop) -> Option<i64> {
 
 /// The better of `plan` and one that interrupts steps.
 pub(super) fn choose(search: &Search<'_>, plan: Candidate) -> Candidate {
-    if !search.state.has(Feature::OwnShopModel) {
-        return plan;
-    }
-
     let plan = for_late_orders(search, &plan).unwrap_or(plan);
     off_broken_machines(search, &plan)
 }

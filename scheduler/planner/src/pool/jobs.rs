@@ -16,7 +16,7 @@ use millpool_solver as solver;
 
 /// What the remaining steps of a booking may do.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Freedom {
+pub(crate) enum Freedom {
     /// Frozen steps stay; others go where new work may go.
     Unfrozen,
     /// After a disturbance, every step may go anywhere from now on. A step that is still scheduled may also be delayed on its
@@ -25,7 +25,7 @@ pub enum Freedom {
 }
 
 /// A step that stays where it is while its booking waits for a repair.
-pub struct Kept {
+pub(crate) struct Kept {
     /// Its index in the route.
     pub operation: usize,
     /// A job with this step alone, fixed.
@@ -89,15 +89,6 @@ impl Pool {
 
     /// What is still to be planned of a booking, as a job, with the index of its first operation in the
     /// route. None if there is nothing.
-    pub fn job_of_booking(
-        &self,
-        state: &State,
-        booking: &Booking,
-        freedom: Freedom,
-    ) -> Option<(usize, solver::Job)> {
-        self.booking_job(View::of(state), booking, freedom)
-    }
-
     pub(crate) fn booking_job(
         &self,
         state: View<'_>,
@@ -144,10 +135,6 @@ impl Pool {
     }
 
     /// The planned steps among a booking's first `count`, which belong to no job, each as a fixed job.
-    pub fn kept_steps(&self, state: &State, booking: &Booking, count: usize) -> Vec<Kept> {
-        self.fixed_steps(View::of(state), booking, count)
-    }
-
     pub(crate) fn fixed_steps(&self, state: View<'_>, booking: &Booking, count: usize) -> Vec<Kept> {
         let kept = |k: usize| {
             let step = &booking.steps[k];
@@ -180,7 +167,7 @@ impl Pool {
     }
 
     /// Changeovers without work, each as a fixed job, because the next operation depends on its family.
-    pub fn tooling(&self) -> Vec<Kept> {
+    pub(crate) fn tooling(&self) -> Vec<Kept> {
         let lines = self.sources.iter().map(|source| &source.station).enumerate();
         let all = lines.flat_map(|(m, station)| station.line.iter().map(move |o| (m, station, o)));
         all.filter(|(_, _, o)| o.purpose == Use::Tooling && o.phase == Phase::Planned && o.start >= self.from)
@@ -390,10 +377,6 @@ impl Pool {
 
     /// The promised price that is left for the operations from `first` on. A displaced booking has no limit: the pool must
     /// reschedule it, and the buyer pays at most the promised price anyway.
-    pub fn budget_left(&self, state: &State, booking: &Booking, first: usize) -> Option<i64> {
-        self.budget_from(View::of(state), booking, first)
-    }
-
     pub(crate) fn budget_from(&self, state: View<'_>, booking: &Booking, first: usize) -> Option<i64> {
         let most_fen = state.price_as_placed(booking)?.max(booking.promise.price.total_fen());
         self.left_of(state, booking, first, most_fen)
@@ -451,11 +434,6 @@ pub(crate) fn repaired_by(state: View<'_>, station: &Station) -> i64 {
     let back = |down: &Down| down.until + (state.now() - down.since);
     let down = station.down.as_ref().filter(|down| state.now() < down.until + OUTAGE_EXPIRY_S);
     down.map_or(0, back)
-}
-
-/// The earliest start of new work on a machine, Unix seconds.
-pub fn takes_work_from(state: &State, station: &Station) -> i64 {
-    new_work_from(View::of(state), station)
 }
 
 pub(crate) fn new_work_from(state: View<'_>, station: &Station) -> i64 {
@@ -517,7 +495,7 @@ fn no_eligible_machine(state: View<'_>, order: &Order, index: usize) -> Refusal 
     let hint = millpool_alliance::catalogue::suggestion_hint(&suggestions);
     Refusal {
         field: format!("order.route[{index}].{}", first.map_or("class", |o| o.requirement)),
-        value: first.map(|o| o.asked.clone()).unwrap_or_default(),
+        value: first.map(|o| o.asked.to_string()).unwrap_or_default(),
         accepted: first.map(|o| format!("best available: {}", o.available)).unwrap_or_default(),
         obstacles: obstacles.clone(),
         ..Refusal::new(

@@ -28,8 +28,9 @@ mod supplies;
 
 pub(crate) use copies::PoolCopy;
 pub(crate) use draft::Draft;
-pub use jobs::{Freedom, Kept, booked_ahead_s, takes_work_from};
-pub(crate) use jobs::{available_from, new_work_from, repaired_by};
+pub use jobs::booked_ahead_s;
+pub(crate) use jobs::{Freedom, available_from, new_work_from, repaired_by};
+pub use open_time::needs_pauses;
 pub(crate) use source::Source;
 
 use crate::view::View;
@@ -116,7 +117,7 @@ impl Pool {
     }
 
     /// Whether machines, plants and policy themselves are still those of `state`.
-    pub fn same_registry(&self, state: &State) -> bool {
+    pub(crate) fn same_registry(&self, state: &State) -> bool {
         let state = View::of(state);
         self.revisions == revisions(state)
             && self.sources.len() == state.stations().len()
@@ -128,7 +129,7 @@ impl Pool {
     }
 
     /// Whether every machine is as in `state`.
-    pub fn is_of(&self, state: &State) -> bool {
+    pub(crate) fn is_of(&self, state: &State) -> bool {
         let stations = View::of(state).stations().values();
         self.same_registry(state)
             && stations.enumerate().all(|(m, station)| self.is_current(View::of(state), m, station))
@@ -145,7 +146,7 @@ impl Pool {
     }
 
     /// Replaces a machine's station for a trial; [`Pool::refresh`] undoes it.
-    pub fn pretend(&mut self, station: Station) {
+    pub(crate) fn pretend(&mut self, station: Station) {
         if let Some(&m) = self.registry.index.get(station.id()) {
             self.set_station(m, Arc::new(station));
         }
@@ -228,17 +229,17 @@ impl Pool {
     }
 
     /// The tick at or before `second`.
-    pub fn tick(&self, second: i64) -> solver::Tick {
+    pub(crate) fn tick(&self, second: i64) -> solver::Tick {
         (floor_tick(second) - self.epoch) / TICK_S
     }
 
     /// How long before the first tick `due` was, ticks.
-    pub fn overdue(&self, due: i64) -> solver::Tick {
+    pub(crate) fn overdue(&self, due: i64) -> solver::Tick {
         (-self.tick(due)).max(0)
     }
 
     /// The second at which `tick` begins.
-    pub fn second(&self, tick: solver::Tick) -> i64 {
+    pub(crate) fn second(&self, tick: solver::Tick) -> i64 {
         self.epoch + tick * TICK_S
     }
 
@@ -255,7 +256,7 @@ impl Pool {
     }
 
     /// The machine at `index`, and the occupations that its line in [`Pool::lines`] was made from.
-    pub fn to_come(&self, index: usize) -> (&Station, &[Occupation]) {
+    pub(crate) fn to_come(&self, index: usize) -> (&Station, &[Occupation]) {
         let station = self.station(index);
         (station, &station.line[station.line.len() - self.lines.on(index).len()..])
     }
@@ -273,12 +274,12 @@ impl Pool {
     }
 
     /// The index of a machine.
-    pub fn index(&self, id: &MachineId) -> Option<usize> {
+    pub(crate) fn index(&self, id: &MachineId) -> Option<usize> {
         self.registry.index.get(id).copied()
     }
 
     /// The index of a plant.
-    pub fn plant(&self, id: &PlantId) -> Option<usize> {
+    pub(crate) fn plant(&self, id: &PlantId) -> Option<usize> {
         self.registry.plants.get(id).copied()
     }
 

@@ -9,7 +9,7 @@ use super::jobs::{available_from, new_work_from};
 use crate::view::View;
 use millpool_alliance::line::Station;
 use millpool_alliance::window::ceil_tick;
-use millpool_alliance::{State, TICK_S, Window, Windows};
+use millpool_alliance::{TICK_S, Window, Windows};
 use millpool_solver as solver;
 
 /// Most searches for one job before it is placed after all notice periods instead.
@@ -17,15 +17,6 @@ const ROUNDS_MAX: usize = 24;
 
 impl Pool {
     /// The placements that `search` finds for a new order's job, using all the time that notice periods allow.
-    pub fn within_notice<F: IntoIterator<Item = solver::Placement>>(
-        &self,
-        state: &State,
-        job: &solver::Job,
-        search: impl Fn(&solver::Job) -> F,
-    ) -> Vec<solver::Placement> {
-        self.with_notice(View::of(state), job, search)
-    }
-
     pub(crate) fn with_notice<F: IntoIterator<Item = solver::Placement>>(
         &self,
         state: View<'_>,

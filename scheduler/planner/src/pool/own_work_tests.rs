@@ -2,7 +2,7 @@
 
 use super::Pool;
 use crate::optimise::{Optimiser, Problem};
-use crate::{arrange, quote, repair};
+use crate::{quote, repair};
 use millpool_alliance::fulfilment::Rules;
 use millpool_alliance::offer::Offer;
 use millpool_alliance::planning::{Blocking, Planning};
@@ -154,9 +154,9 @@ fn a_long_lot_becomes_sub_lots_or_its_refusal_names_own_work() {
     (1..7).for_each(|day| block(&mut alliance, on(day, 12), on(day, 14)));
     let arranged = |machines_max| {
         let order = Order { machines_max, ..lot(400) };
-        arrange::best(&alliance.state, &mut pool(&alliance), &order, &terms(Objective::Cheapest), &|_| true)
+        quote::best_layout(&alliance.state, &pool(&alliance), &order, &terms(Objective::Cheapest))
     };
-    assert!(arranged(1).unwrap_err().message.contains("own work"));
+    assert!(arranged(1).unwrap_err().message.english().contains("own work"));
     assert_eq!(
         arranged(32).unwrap().layout.lots.len(),
         3,

@@ -54,7 +54,7 @@ impl Run {
 
         let change = OwnChange { orders: vec![order.into()], ..Default::default() };
         let edit = self.alliance.state.own_edit(&MemberId::trusted("ya"), change).unwrap();
-        self.alliance.ok(Caller { role: Role::Member, ..buyer("ya") }, Command::of_own_edit(edit));
+        self.alliance.ok(Caller { role: Role::Member, ..buyer("ya") }, Command::OwnEdit(edit.into()));
     }
 
     fn book(&mut self) {

@@ -13,10 +13,8 @@ mod remedies;
 mod running;
 mod selection;
 
-#[doc(hidden)]
 pub use plan::Repair;
 pub(crate) use plan::queues_command;
-#[doc(hidden)]
 pub use queues::LapsedOffers;
 pub use selection::LESS_LATE_S;
 
@@ -32,10 +30,6 @@ use std::collections::BTreeSet;
 const IN_TURN_BP: u32 = 3000;
 /// Any other repair is good enough within this.
 const ENOUGH_BP: u32 = 1000;
-
-// Previous names.
-#[doc(hidden)]
-pub use {backlog as wanting, is_held_offline as is_unheard, is_needed as is_wanting};
 
 /// Whether a booking is at risk or has a stranded step, and still has a step that can move or may get overtime.
 pub fn is_needed(state: &State, booking: &Booking) -> bool {
@@ -59,7 +53,7 @@ pub fn backlog(state: &State) -> Vec<BookingId> {
 
 /// Whether a hold is planned at an offline plant. Held work is on no dispatch list, so the plant would not learn of its
 /// confirmation.
-pub fn is_held_offline(state: &State, booking: &Booking) -> bool {
+pub(crate) fn is_held_offline(state: &State, booking: &Booking) -> bool {
     let state = View::of(state);
     booking.status == Status::Held && booking.steps.iter().any(|step| state.silent_since(step).is_some())
 }
@@ -79,7 +73,6 @@ pub fn moves(state: &State, pool: &mut Pool, booking: &Booking) -> Option<Vec<Mo
 }
 
 /// The same with overtime and sub-lots, where they help.
-#[doc(hidden)]
 pub fn best(state: &State, pool: &mut Pool, lot: &Booking) -> Option<Repair> {
     within_limit(View::of(state), pool, lot, AllowedMoves::of(&lot.order), &mut None)
 }
@@ -105,7 +98,6 @@ pub(crate) fn within_limit(
 
 /// The command that uses the free time on some machines whose work has changed, and lets the orders with slack wait for those
 /// without. None if nothing should move.
-#[doc(hidden)]
 pub fn left_shift(
     state: &State,
     machines: &BTreeSet<MachineId>,

@@ -6,7 +6,6 @@ use millpool_alliance::overtime::{Claim, PlanChange};
 use millpool_alliance::{Booking, BookingId, Command, Move, PlanFigures, PlanKind};
 
 /// The moves that repair a lot, with the overtime and the sub-lots that they need.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
 pub struct Repair {
     /// The moves.
@@ -70,13 +69,16 @@ impl Repair {
             return command;
         }
 
-        Command::of_plan_change(PlanChange {
-            command,
-            claims: self.claims,
-            rescued: Some(lot),
-            sub_lots: self.sub_lots,
-            times_queues: false,
-        })
+        Command::ChangePlan(
+            PlanChange {
+                command,
+                claims: self.claims,
+                rescued: Some(lot),
+                sub_lots: self.sub_lots,
+                times_queues: false,
+            }
+            .into(),
+        )
     }
 
     /// The state after it; None if it is refused.
@@ -87,16 +89,19 @@ impl Repair {
 
 /// The command for moves that have timed whole queues.
 pub(crate) fn queues_command(moves: Vec<Move>, base_revision: u64) -> Command {
-    Command::of_plan_change(PlanChange {
-        command: Command::CommitPlan {
-            kind: PlanKind::Repair,
-            base_revision,
-            moves,
-            figures: PlanFigures::default(),
-        },
-        claims: Vec::new(),
-        rescued: None,
-        sub_lots: Vec::new(),
-        times_queues: true,
-    })
+    Command::ChangePlan(
+        PlanChange {
+            command: Command::CommitPlan {
+                kind: PlanKind::Repair,
+                base_revision,
+                moves,
+                figures: PlanFigures::default(),
+            },
+            claims: Vec::new(),
+            rescued: None,
+            sub_lots: Vec::new(),
+            times_queues: true,
+        }
+        .into(),
+    )
 }

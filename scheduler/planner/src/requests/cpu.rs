@@ -22,7 +22,6 @@ const TICK: Duration = Duration::from_millis(10);
 
 /// The optimiser gets too little CPU.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Starvation {
     /// Its share of one core while it had work, percent.
     pub percent: u32,

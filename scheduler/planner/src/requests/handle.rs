@@ -10,8 +10,7 @@ use crate::consensus::{Offload, Term};
 use crate::explain::{self, Explanation, Question};
 use crate::failure::Failure;
 use crate::optimise::Improvement;
-use crate::orders::BookingRequest;
-use crate::orders::{Offers, Quoted};
+use crate::orders::Offers;
 use crate::pool::Pool;
 use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::ledger::Actor;
@@ -19,6 +18,7 @@ use millpool_alliance::references::OrderLine;
 use millpool_alliance::{Command, Order, Outcome, PlantId, Reason, Refusal, Reply, State};
 use millpool_messages::msg;
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::{Semaphore, oneshot};
 
@@ -61,6 +61,7 @@ pub struct Handle {
     pub(crate) offload: Offload,
     /// Schedules slow work that does not need the planner.
     pub turns: Turns,
+    pub(super) upgrade_held_back: Arc<AtomicBool>,
     /// An earlier attempt of this request may still be in flight.
     in_doubt: bool,
     /// The person or named token that the audit log names for its writes.
@@ -91,6 +92,7 @@ impl Handle {
                 cpu: Cpu::default(),
                 offload,
                 turns,
+                upgrade_held_back: Arc::default(),
                 actor: None,
                 unique: None,
                 is_balanced: false,
@@ -102,20 +104,33 @@ impl Handle {
 
     /// A handle that does not keep the planner running.
     pub(crate) fn downgrade(&self) -> WeakHandle {
-        let Handle { sender, clock, lists, disconnected, cpu, offload, turns, .. } = self.clone();
-        WeakHandle { sender: sender.downgrade(), clock, lists, disconnected, cpu, offload, turns }
+        let Handle { sender, clock, lists, disconnected, cpu, offload, turns, upgrade_held_back, .. } =
+            self.clone();
+        WeakHandle {
+            sender: sender.downgrade(),
+            clock,
+            lists,
+            disconnected,
+            cpu,
+            offload,
+            turns,
+            upgrade_held_back,
+        }
     }
 
     /// Runs the optimiser at normal priority from its next step on, so that it competes with bookings and other programs.
-    #[doc(hidden)]
     pub fn use_normal_priority(&self) {
         self.cpu.use_normal_priority();
     }
 
     /// The optimiser's share of a core, if it recently got too little.
-    #[doc(hidden)]
     pub fn starvation(&self) -> Option<Starvation> {
         self.cpu.starvation()
+    }
+
+    /// Whether this node has found a member that is older or unreachable, so that the format cannot be raised at once.
+    pub fn is_upgrade_held_back(&self) -> bool {
+        self.upgrade_held_back.load(Ordering::Relaxed)
     }
 
     /// Whether an earlier attempt may still be in flight.
@@ -134,13 +149,11 @@ impl Handle {
     }
 
     /// A handle that books only if the caller has no booking of this line.
-    #[doc(hidden)]
     pub fn booking_once(&self, line: Option<OrderLine>) -> Self {
         Handle { unique: line.map(Arc::new), ..self.clone() }
     }
 
     /// Sets whether its bookings may cost more than the cheapest option, for a better place.
-    #[doc(hidden)]
     pub fn balancing(self, is_balanced: bool) -> Self {
         Handle { is_balanced, ..self }
     }
@@ -149,18 +162,6 @@ impl Handle {
     /// leave them alone even before the state records them as offline.
     pub fn set_disconnected(&self, term: Term, plants: BTreeSet<PlantId>) {
         *self.disconnected.0.lock().unwrap_or_else(PoisonError::into_inner) = (term, plants);
-    }
-
-    /// The previous name of [`Handle::with_doubt`].
-    #[doc(hidden)]
-    pub fn doubting(&self, in_doubt: bool) -> Self {
-        self.with_doubt(in_doubt)
-    }
-
-    /// The previous name of [`Handle::set_disconnected`].
-    #[doc(hidden)]
-    pub fn leave_alone(&self, term: Term, plants: BTreeSet<PlantId>) {
-        self.set_disconnected(term, plants);
     }
 
     /// Whether this caller's next booking would fail with `Overloaded`.
@@ -174,14 +175,8 @@ impl Handle {
         answered.await.unwrap_or(Err(Failure::Unknown))
     }
 
-    /// Options for an order on the live plan.
-    pub async fn quote(&self, caller: Caller, order: Order) -> Result<Quoted, Failure> {
-        Ok(self.plain_offers(caller, order).await?.into_quoted())
-    }
-
-    /// The same, for [`Handle::complete_offers`].
-    #[doc(hidden)]
-    pub async fn plain_offers(&self, caller: Caller, order: Order) -> Result<Offers, Failure> {
+    /// Options for an order as one lot on the live plan. [`Handle::complete_offers`] adds the others.
+    pub async fn quote(&self, caller: Caller, order: Order) -> Result<Offers, Failure> {
         self.call(|answer| Task::Quote(caller, Box::new(order), answer)).await
     }
 
@@ -190,18 +185,7 @@ impl Handle {
         Quotes::new(self.turns.clone(), self.clock)
     }
 
-    /// Books an order, and returns when it is committed. An order that would be promised late is split, moves other work or
-    /// gets overtime, if that helps.
-    pub async fn book(
-        &self,
-        caller: Caller,
-        request: Option<Request>,
-        wanted: BookingRequest,
-    ) -> Result<Arc<Outcome>, Failure> {
-        self.book_lots(caller, request, wanted, Vec::new()).await
-    }
-
-    /// Executes any other command, and returns when it is committed.
+    /// Executes a command that needs no search, and returns when it is committed.
     pub async fn execute(
         &self,
         caller: Caller,
@@ -360,13 +344,15 @@ pub(crate) struct WeakHandle {
     pub(crate) cpu: Cpu,
     offload: Offload,
     turns: Turns,
+    upgrade_held_back: Arc<AtomicBool>,
 }
 
 impl WeakHandle {
     /// None when the planner is gone.
     pub(crate) fn upgrade(&self) -> Option<Handle> {
         let sender = self.sender.upgrade()?;
-        let WeakHandle { clock, lists, disconnected, cpu, offload, turns, .. } = self.clone();
+        let WeakHandle { clock, lists, disconnected, cpu, offload, turns, upgrade_held_back, .. } =
+            self.clone();
         Some(Handle {
             sender,
             clock,
@@ -375,6 +361,7 @@ impl WeakHandle {
             cpu,
             offload,
             turns,
+            upgrade_held_back,
             actor: None,
             unique: None,
             is_balanced: false,

@@ -8,7 +8,7 @@ use super::turns::{Turns, Work};
 use crate::clock::Clock;
 use crate::consensus::View;
 use crate::failure::Failure;
-use crate::orders::{self, Offers, Quoted};
+use crate::orders::{self, Offers};
 use crate::pool::Pool;
 use crate::replica::Replica;
 use crate::search::is_long;
@@ -30,7 +30,7 @@ pub(super) fn quoted_at(clock: Clock) -> i64 {
 }
 
 /// The state that was searched, and the result.
-type Found = (Arc<View<Replica>>, Result<Quoted, Refusal>);
+type Found = (Arc<View<Replica>>, Result<Offers, Refusal>);
 
 /// Cached pools of the applied state. Cheap to clone.
 #[derive(Clone)]
@@ -47,29 +47,14 @@ impl Quotes {
         Quotes { pool: Arc::default(), pool_of_long: Arc::default(), turns, clock }
     }
 
-    /// Options for an order on the `newest` state that was applied when its turn came, and that state.
-    pub async fn quote(
-        &self,
-        caller: Caller,
-        newest: impl Fn() -> Arc<View<Replica>> + Send + 'static,
-        order: Order,
-    ) -> Result<Found, Failure> {
-        let ((work, pool), clock) = (self.queue_of(&order), self.clock);
-        let quoted = move |state: &State, pool: &Pool| {
-            orders::plain_offers(view::View::of(state), pool, &order, quoted_at(clock))
-                .map(Offers::into_quoted)
-        };
-        self.turns.run(work, caller, move || search(&pool, newest, quoted)).await
-    }
-
-    /// The same with overtime, for [`crate::Handle::complete_offers`].
-    #[doc(hidden)]
+    /// Options for an order as one lot on the `newest` state that was applied when its turn came, and that state.
+    /// [`crate::Handle::complete_offers`] adds the others.
     pub async fn offers(
         &self,
         caller: Caller,
         newest: impl Fn() -> Arc<View<Replica>> + Send + 'static,
         order: Order,
-    ) -> Result<(Arc<View<Replica>>, Result<Offers, Refusal>), Failure> {
+    ) -> Result<Found, Failure> {
         let (work, pool) = self.queue_of(&order);
         let clock = self.clock;
 

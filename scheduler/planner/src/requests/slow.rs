@@ -8,7 +8,7 @@ use super::speculative::after_hold;
 use super::turns::Work;
 use crate::failure::Failure;
 use crate::notes::{self, Note};
-use crate::orders::{self, BookingRequest, Offers, Proposal, Quoted};
+use crate::orders::{self, BookingRequest, Offers, Proposal};
 use crate::pool::Pool;
 use crate::search::{AllowedMoves, FirstPass, PlacementRequest, Proposed, may_overcome, one_lot};
 use crate::view::View;
@@ -26,8 +26,6 @@ const AHEAD_S: [i64; 4] = [0, 0, 120, 600];
 type Response = Result<Arc<Outcome>, Failure>;
 
 /// A committed booking.
-#[doc(hidden)]
-#[non_exhaustive]
 pub struct Booked {
     /// The state machine's response.
     pub outcome: Arc<Outcome>,
@@ -115,20 +113,18 @@ fn complete(
 }
 
 impl Handle {
-    /// Books the sub-lots of a quoted option if their time is still free, else like [`Handle::book`].
-    pub async fn book_lots(
+    /// Books an order without a quote, and returns when it is committed.
+    pub(crate) async fn book(
         &self,
         caller: Caller,
         request: Option<Request>,
-        booking: BookingRequest,
-        lots: Vec<Lot>,
+        wanted: BookingRequest,
     ) -> Response {
-        Ok(self.book_option(caller, request, booking, lots, Vec::new()).await?.outcome)
+        Ok(self.book_option(caller, request, wanted, Vec::new(), Vec::new()).await?.outcome)
     }
 
     /// Books an order: at its quoted places, sub-lots and overtime if those can still be had, and
-    /// else as the best option.
-    #[doc(hidden)]
+    /// else as the best option. An order that would be promised late is split, moves other work or gets overtime, if that helps.
     pub async fn book_option(
         &self,
         caller: Caller,
@@ -242,7 +238,6 @@ impl Handle {
 
     /// The offers of the full search on the state that `state` gives, unless the `fast` ones are final.
     /// See [`Offers::needs_same_state`].
-    #[doc(hidden)]
     pub async fn complete_offers(
         &self,
         caller: Caller,
@@ -273,49 +268,8 @@ impl Handle {
         Ok(found?)
     }
 
-    /// Improves on a `plain` quote that is late or refused, by a search on the state that `state` gives.
-    pub async fn improve_quote(
-        &self,
-        caller: Caller,
-        order: &Order,
-        plain: Result<Quoted, Failure>,
-        state: impl FnOnce() -> State + Send + 'static,
-    ) -> Result<Quoted, Failure> {
-        let is_late =
-            |quoted: &Quoted| quoted.options.iter().all(|(_, promised_by)| *promised_by > order.due);
-        if !plain.as_ref().map_or_else(may_search, is_late) {
-            return plain;
-        }
-
-        let search = {
-            let buyer = caller.clone();
-            let order = order.clone();
-            let clock = self.clock;
-            move || {
-                let later = View::of(&state()).as_of(quoted_at(clock));
-                orders::offers(later.view(), &buyer, &order, AllowedMoves::in_regular_time(&order))
-            }
-        };
-
-        match self.turns.run(Work::LongQuote, caller, search).await {
-            Ok(offers) => Ok(offers?.into_quoted()),
-            Err(_) => plain,
-        }
-    }
-
-    /// What `propose` makes of the speculative state; nothing is committed.
+    /// What `propose` makes of the speculative state, and the state that this would give. Nothing is committed.
     pub async fn preview(
-        &self,
-        caller: Caller,
-        propose: impl FnOnce(&State, &Caller) -> Result<Proposal, Refusal> + Send + 'static,
-    ) -> Result<Proposal, Failure> {
-        let state = self.state(Some(caller.clone()), 0).await?;
-        Ok(self.turns.run(Work::LongQuote, caller.clone(), move || propose(&state, &caller)).await??)
-    }
-
-    /// The same, with the state that the proposal would give.
-    #[doc(hidden)]
-    pub async fn preview_with_state(
         &self,
         caller: Caller,
         propose: impl FnOnce(&State, &Caller) -> Result<Proposal, Refusal> + Send + 'static,

@@ -117,9 +117,8 @@ impl SpeculativeState {
             Command::PutMachine { .. } => self.pool = None,
             command if command.puts_policy() || command.puts_plant() => self.pool = None,
             Command::Fulfil(command) if matches!(**command, Fulfil::PutCompany(_)) => self.pool = None,
-            command
-                if command.own_edit().is_some()
-                    && self.pool.as_ref().is_some_and(|pool| !pool.same_registry(&self.state)) =>
+            Command::OwnEdit(_)
+                if self.pool.as_ref().is_some_and(|pool| !pool.same_registry(&self.state)) =>
             {
                 self.pool = None
             }
@@ -130,11 +129,10 @@ impl SpeculativeState {
                 }
             }
         }
-        let is_repair =
-            matches!(entry.command.without_overtime(), Command::CommitPlan { kind: PlanKind::Repair, .. });
+        let is_repair = matches!(entry.command.base(), Command::CommitPlan { kind: PlanKind::Repair, .. });
         let takes_capacity = is_repair
             || matches!(
-                entry.command.without_overtime(),
+                entry.command.base(),
                 Command::Book { .. } | Command::Arrange { change: Change::Book { .. }, .. }
             );
         if outcome.changes.plan && !takes_capacity {
@@ -192,7 +190,7 @@ impl SpeculativeState {
         entry: Entry,
         disconnected: &BTreeSet<PlantId>,
     ) -> Result<Entry, Refusal> {
-        match entry.command.without_overtime() {
+        match entry.command.base() {
             Command::Arrange { change: Change::Book { hold_s, .. }, layout } => {
                 self.check_layout(&entry, *hold_s, layout, disconnected)?
             }
@@ -208,18 +206,9 @@ impl SpeculativeState {
                     self.check_layout(&entry, 0, layout, disconnected)?;
                 }
             }
-            command @ Command::PutDocument(_) => {
-                if let Some(edit) = command.own_edit() {
-                    self.check_layout(
-                        &entry,
-                        0,
-                        &Layout {
-                            moves: [edit.pool_waits(), edit.pool_moves()].concat(),
-                            ..Layout::default()
-                        },
-                        disconnected,
-                    )?;
-                }
+            Command::OwnEdit(edit) => {
+                let moves = [edit.pool_waits(), edit.pool_moves()].concat();
+                self.check_layout(&entry, 0, &Layout { moves, ..Layout::default() }, disconnected)?;
             }
             Command::Book { order, placement, hold_s, .. } => {
                 self.check_layout(&entry, *hold_s, &one_lot(order, placement.clone()), disconnected)?;
@@ -271,7 +260,7 @@ impl SpeculativeState {
     /// The booking that an entry would cancel or replace although one of these plants may still make it.
     fn cancelled_offline(&self, entry: &Entry, disconnected: &BTreeSet<PlantId>) -> Option<BookingId> {
         let (Command::Cancel { booking, .. }
-        | Command::Arrange { change: Change::Amend { booking, .. }, .. }) = entry.command.without_overtime()
+        | Command::Arrange { change: Change::Amend { booking, .. }, .. }) = entry.command.base()
         else {
             return None;
         };
@@ -428,7 +417,7 @@ impl SpeculativeState {
 fn changes_floor(command: &Command) -> bool {
     let is_telemetry = |event: &Event| matches!(event.what, Happening::State(_) | Happening::Gap { .. });
 
-    match command.without_overtime() {
+    match command.base() {
         Command::Book { .. } | Command::Arrange { .. } | Command::Confirm { .. } => false,
         Command::CommitPlan { kind, .. } => *kind == PlanKind::Repair,
         Command::Report { events, .. } => !events.iter().all(is_telemetry),
@@ -447,10 +436,9 @@ pub(super) fn after_hold(mut refusal: Refusal, hold_s: i64) -> Refusal {
         refusal.message = msg!(
             "refusal-after-hold",
             "{refusal}; it would begin after a hold of {hold_s} s and the plants' notice",
-            refusal = refusal.typed(),
+            refusal = refusal.message.clone(),
             hold_s
-        )
-        .into_sentence();
+        );
     }
     refusal
 }

@@ -1,77 +1,110 @@
 //! Storage format upgrade: the cluster moves to a newer format once every coordinator supports it.
 //!
-//! During a rolling upgrade old and new versions work side by side, in the format of the old one. The leader asks the
-//! members what they understand, and when the last one is upgraded it says so in the log. From that entry on there is
-//! no way back to the old version but a backup.
+//! During a rolling upgrade old and new versions work side by side, in the format of the old one. A leader of the new version
+//! takes only reports until then (`planner/format.rs`). It asks the members what they read, and when the last one is upgraded it
+//! says so in the log. From that entry on there is no way back to the old version but a backup.
 //!
 //! Each node then takes a snapshot and drops the log before that entry, so that a restart replays entries of one format only.
 
 use super::handle::Handle;
-use crate::consensus;
+use crate::consensus::{self, MembershipError};
 use crate::injected::{Bug, planted};
 use crate::operator;
 use crate::replica::Replica;
 use millpool_alliance::{Command, Format};
+use std::sync::atomic::Ordering;
 use std::time::Duration;
+use tokio::time::Instant;
 
-/// How often the leader checks for an upgrade.
+/// How often a node checks for an upgrade.
 const LOOK_AGAIN: Duration = Duration::from_millis(250);
-/// The longest pause between asking the members while one of them holds the cluster back.
-const ASK_AGAIN: Duration = Duration::from_secs(5);
+/// The same while requests wait for the raise.
+const LOOK_AGAIN_SOON: Duration = Duration::from_millis(50);
+/// For this long after a node's start, a member that does not answer may only be starting too.
+const START_TIME: Duration = Duration::from_secs(2);
 
 /// Raises the format whenever possible, until the node stops.
 pub async fn run(node: consensus::Handle<Replica>, planner: Handle) {
     let stopped = node.stop_reason();
+    let upgrade = Upgrade { node: &node, planner: &planner, started: Instant::now() };
+
     tokio::select! {
         _ = stopped => {}
-        () = watch(&node, &planner) => {}
+        () = upgrade.watch() => {}
     }
 }
 
-async fn watch(node: &consensus::Handle<Replica>, planner: &Handle) {
-    let mut pause = LOOK_AGAIN;
-    loop {
-        tokio::time::sleep(pause).await;
-        let (format, since, newest) =
-            node.with_view(|view| (view.state.0.format(), view.state.0.format_since(), view.state.1));
-        if node.status().purged_index < since
-            && let Err(error) = node.begin_log_after(since).await
-        {
-            tracing::warn!(%error, "the log still begins with entries of an older format");
-        }
-        let due = format < newest && node.leadership().is_ready;
-        let is_held_back = due && !raise(node, planner, format).await;
-        // Backs off gradually: a member that does not answer may only be starting.
-        pause = if is_held_back { ASK_AGAIN.min(pause * 2) } else { LOOK_AGAIN };
-    }
-}
-
-/// The newest format that every member supports, if it is above `from` and all of them answer.
-pub(crate) async fn supported_above(node: &consensus::Handle<Replica>, from: Format) -> Option<Format> {
-    let supported = match node.understood_by_all().await {
+/// The newest format that every member supports, if it is above `from`. Fails unless all of them answer.
+pub(crate) async fn supported_above(
+    node: &consensus::Handle<Replica>,
+    from: Format,
+) -> Result<Option<Format>, MembershipError> {
+    let supported = match node.common_format_max().await {
         _ if planted(Bug::FormatRaisedEarly) => Some(Format::NEWEST),
-        Ok(number) => Format::of(number),
-        Err(error) => {
-            tracing::info!(%error, "the format stays {from} while a coordinator is unreachable");
-            None
-        }
+        number => Format::of(number?),
     };
-    supported.filter(|to| *to > from)
+    Ok(supported.filter(|to| *to > from))
 }
 
-/// Raises the format to the newest that every member supports. Returns whether it rose.
-async fn raise(node: &consensus::Handle<Replica>, planner: &Handle, from: Format) -> bool {
-    let Some(to) = supported_above(node, from).await else { return false };
-    match planner.execute(operator(), None, Command::RaiseFormat { to }).await {
-        Ok(_) => {
-            tracing::info!("every coordinator supports format {to}; the cluster now writes it");
-            true
+struct Upgrade<'a> {
+    node: &'a consensus::Handle<Replica>,
+    planner: &'a Handle,
+    started: Instant,
+}
+
+impl Upgrade<'_> {
+    async fn watch(&self) {
+        loop {
+            let (format, since, newest) = self
+                .node
+                .with_view(|view| (view.state.0.format(), view.state.0.format_since(), view.state.1));
+
+            if self.node.status().purged_index < since
+                && let Err(error) = self.node.purge_log_through(since).await
+            {
+                tracing::warn!(%error, "the log still begins with entries of an older format");
+            }
+            if format < newest {
+                self.ask_members(format).await;
+            }
+
+            let is_awaited = format < newest && !self.planner.is_upgrade_held_back();
+            tokio::time::sleep(if is_awaited { LOOK_AGAIN_SOON } else { LOOK_AGAIN }).await;
         }
-        // The planner raised it first, at the start of its term.
-        Err(_) if node.with_view(|view| view.state.0.format()) >= to => true,
-        Err(failure) => {
-            tracing::warn!(%failure, "the format stays {from}");
-            false
+    }
+
+    /// The leader asks in order to raise the format. A follower asks until it knows that requests need not wait for that.
+    async fn ask_members(&self, from: Format) {
+        let is_leader = self.node.leadership().is_ready;
+        if !is_leader && (from < Format::PREVIOUS || self.planner.is_upgrade_held_back()) {
+            return;
+        }
+
+        match supported_above(self.node, from).await {
+            Ok(Some(to)) if is_leader => self.raise(from, to).await,
+            Ok(Some(_)) => {}
+            Ok(None) => self.note_held_back(from, "a coordinator runs an older release"),
+            Err(_) if self.started.elapsed() < START_TIME => {}
+            Err(error) => self.note_held_back(from, &error.to_string()),
+        }
+    }
+
+    async fn raise(&self, from: Format, to: Format) {
+        match self.planner.execute(operator(), None, Command::RaiseFormat { to }).await {
+            Ok(_) => tracing::info!("every coordinator supports format {to}; the cluster now writes it"),
+            // The planner raised it first, at the start of its term.
+            Err(_) if self.node.with_view(|view| view.state.0.format()) >= to => {}
+            Err(failure) => tracing::warn!(%failure, "the format stays {from}"),
+        }
+    }
+
+    fn note_held_back(&self, format: Format, cause: &str) {
+        if !self.planner.upgrade_held_back.swap(true, Ordering::Relaxed) {
+            tracing::info!(
+                cause,
+                "the format stays {format} until every coordinator is upgraded or removed; \
+                 if this node leads until then, it takes only reports"
+            );
         }
     }
 }

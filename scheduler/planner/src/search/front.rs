@@ -8,7 +8,7 @@ use millpool_alliance::{MachineId, Objective, Order, Refusal, Terms};
 use millpool_solver::{self as solver, Job, Placement};
 
 /// Most options of a quote.
-pub const OPTIONS_MAX: usize = 6;
+pub(crate) const OPTIONS_MAX: usize = 6;
 /// Most operations of an order whose quote takes some milliseconds as a rule.
 const SHORT_ROUTE_MAX: usize = 3;
 

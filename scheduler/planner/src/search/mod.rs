@@ -20,19 +20,19 @@ mod sizes;
 mod strategy;
 mod trial_pool;
 
-pub(crate) use front::all_options;
-pub use front::{OPTIONS_MAX, is_long};
+pub use front::is_long;
+pub(crate) use front::{OPTIONS_MAX, all_options};
 pub use option::{Candidate, PlacementOption};
 pub(crate) use option::{FirstPass, one_lot};
 pub(crate) use rank::is_on_time;
-pub use refusal::may_overcome;
+pub(crate) use refusal::may_overcome;
 pub(crate) use request::{AllowedMoves, Displaced, PlacementRequest, Proposed, aim};
 
 use crate::pool::Pool;
 use crate::view::View;
 use memo::Memo;
 use millpool_alliance::arrange::Lot;
-use millpool_alliance::{Feature, Objective, Reason, Refusal};
+use millpool_alliance::{Objective, Reason, Refusal};
 use request::Context;
 use strategy::{Kind, Strategy};
 
@@ -242,14 +242,8 @@ impl<'a> Search<'a> {
 
     fn allows(&self, kind: Kind) -> bool {
         let allowed = self.context.request.allowed;
-        let feature = match kind {
-            Kind { overtime: false, .. } => Feature::SubLots,
-            Kind { splits: false, moves: false, .. } => Feature::Overtime,
-            _ => Feature::CombinedOvertime,
-        };
 
-        self.context.state.has(feature)
-            && (!kind.splits || allowed.lots_max > 1)
+        (!kind.splits || allowed.lots_max > 1)
             && (!kind.moves || allowed.moves)
             && (!kind.overtime || self.has_overtime())
     }

@@ -21,9 +21,7 @@ pub(super) const MOVES_HANDICAP_S: i64 = 900;
 const FASTEST_WITHIN_S: i64 = 1800;
 
 /// Lots, moves and overtime that meet a request.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct PlacementOption {
     /// Its places, and its price without the premium.
     pub candidate: Candidate,

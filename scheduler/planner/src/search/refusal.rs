@@ -10,7 +10,7 @@ use millpool_messages::{Message, msg};
 use millpool_solver as solver;
 
 /// Whether splitting or moving other work might overcome this refusal.
-pub fn may_overcome(refusal: &Refusal) -> bool {
+pub(crate) fn may_overcome(refusal: &Refusal) -> bool {
     matches!(refusal.reason, Reason::LaterThanTerms | Reason::NoCapacity)
 }
 

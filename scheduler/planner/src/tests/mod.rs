@@ -329,22 +329,22 @@ async fn concurrent_quotes_match_their_revisions() {
         for _ in 0..5 {
             let (quotes, newest, hour) = (quotes.clone(), newest.clone(), hour.clone());
             let newest = move || newest.lock().expect("nobody has stumbled").clone();
-            asked.spawn(async move { quotes.quote(buyer("bo"), newest, hour).await });
+            asked.spawn(async move { quotes.offers(buyer("bo"), newest, hour).await });
         }
         // On a busy machine none of them might begin before the last booking.
         answers.extend(asked.join_next().await.map(|answer| answer.expect("no panic")));
     }
     answers.extend(asked.join_all().await);
-    let starts = |quoted: Result<quote::Quoted, _>| -> Vec<_> {
+    let starts = |quoted: Result<crate::Offers, _>| -> Vec<_> {
         let options =
             quoted.map_err(|refusal: millpool_alliance::Refusal| refusal.message).expect("options").options;
-        options.into_iter().map(|(option, by)| (option.seats, by)).collect()
+        options.into_iter().map(|option| (option.candidate.seats, option.promised_by)).collect()
     };
     let mut revisions = BTreeSet::new();
     for answer in answers {
         let (view, quoted) = answer.map_err(|failure| failure.to_string()).expect("an answer");
         let state = &view.state.0;
-        let anew = quote::quoted(state, &Pool::build(state, state.now()), &hour, now);
+        let anew = quote::offers(state, &Pool::build(state, state.now()), &hour, now);
         assert_eq!(starts(quoted), starts(anew), "at revision {}", view.revision);
         revisions.insert(view.revision);
     }
@@ -429,7 +429,7 @@ fn work_at_a_disconnected_plant_cannot_be_cancelled() {
     let cancel = |caller| alliance.entry(caller, Command::Cancel { booking: id, reason: "".into() });
     let disconnected = BTreeSet::from([PlantId::trusted("ya-1")]);
     let refusal = speculative.execute(cancel(buyer("bo")), &disconnected).expect_err("it may be made");
-    assert!(refusal.message.contains("at a plant that is offline"), "{refusal:?}");
+    assert!(refusal.message.english().contains("at a plant that is offline"), "{refusal:?}");
     speculative.execute(cancel(operator()), &disconnected).expect("an operator may");
     let mut speculative = SpeculativeState::new(1, alliance.state.clone());
     speculative.execute(cancel(buyer("bo")), &BTreeSet::new()).expect("its plant hears of it");
@@ -503,14 +503,14 @@ fn much_to_choose_from() -> (Alliance, Pool, Order, Vec<quote::Candidate>) {
 #[test]
 fn a_quote_shortlists_the_best_and_the_cheaper_options() {
     let (alliance, pool, wanted, all) = much_to_choose_from();
-    let offered = quote::quoted(&alliance.state, &pool, &wanted, alliance.now).expect("options").options;
+    let offered = quote::offers(&alliance.state, &pool, &wanted, alliance.now).expect("options").options;
     let is_offered =
-        |candidate: &quote::Candidate| offered.iter().any(|(option, _)| option.seats == candidate.seats);
+        |candidate: &quote::Candidate| offered.iter().any(|option| option.candidate.seats == candidate.seats);
     assert!(all.iter().filter(|candidate| !candidate.best_for.is_empty()).all(is_offered));
-    assert_eq!(offered.len(), quote::OPTIONS_MAX);
+    assert_eq!(offered.len(), crate::search::OPTIONS_MAX);
     // Of the greenest nothing else is asked.
-    let others = offered.iter().filter(|(option, _)| option.best_for != [Objective::Greenest]);
-    let prices: Vec<i64> = others.map(|(option, _)| option.price.total_fen()).collect();
+    let others = offered.iter().filter(|option| option.candidate.best_for != [Objective::Greenest]);
+    let prices: Vec<i64> = others.map(|option| option.candidate.price.total_fen()).collect();
     let span = prices[0] - prices[prices.len() - 1];
     assert!(prices.windows(2).all(|pair| pair[0] - pair[1] > span / 20), "{prices:?}");
 }

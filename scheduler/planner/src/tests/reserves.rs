@@ -5,7 +5,7 @@ use crate::orders::BookingRequest;
 use crate::pool::Pool;
 use crate::search::{self, AllowedMoves, PlacementOption, PlacementRequest};
 use crate::view::View;
-use crate::{orders, proposal, quote, repair};
+use crate::{orders, quote, repair};
 use millpool_alliance::fulfilment::Rules;
 use millpool_alliance::registry::{
     Machine,
@@ -127,7 +127,7 @@ fn a_rush_order_leaves_the_reserve_of_other_work() {
             hold_s: 0,
         };
         assert_eq!(
-            proposal::booking(&alliance.state, &operator(), &wanted).fit.is_ok(),
+            wanted.best_option(&alliance.state, &pool(&alliance), true).is_ok(),
             fits,
             "{level} {due}"
         );
@@ -141,7 +141,7 @@ fn amendments_and_sub_lots_get_their_reserve() {
     let id = book_for(&mut alliance, START + DAY);
     let order = Order { quantity: 8, machines_max: 2, ..two_hours(START + 12 * HOUR) };
     let lots =
-        proposal::amendment(&alliance.state, &operator(), id, order.into(), &Terms::default()).unwrap().lots;
+        orders::amendment(&alliance.state, &operator(), id, order.into(), &Terms::default()).unwrap().lots;
     assert_eq!(lots.len(), 2);
     assert!(
         lots.iter().all(|lot| lot.completes_at() == Some(START + 8 * HOUR) && lot.promise.by > START + DAY)

@@ -30,19 +30,8 @@ pub struct Access {
 }
 
 impl Access {
-    /// By what right a principal that has just been admitted is served.
-    pub fn standing(&self, caller: &Caller, replica: &Replica) -> Standing {
-        let principal = replica.0.principals().get(&(caller.role, caller.id.clone()));
-        let token = principal.filter(|_| !self.insecure_dev).map(|principal| principal.token_sha256);
-        Standing { caller: caller.clone(), rights: Rights::default(), token }
-    }
-
     /// Refuses one whom another node has admitted, if its access has ended since: that node may be behind. `token` is what
-    /// the caller's token hashes to; empty where a node of a former version does not say.
-    pub fn readmit(&self, caller: &Caller, token: &[u8], replica: &Replica, now: i64) -> Result<(), Status> {
-        self.grant_again(caller, token, replica, now).map(drop)
-    }
-
+    /// the caller's token hashes to.
     pub(super) fn grant_again(
         &self,
         caller: &Caller,
@@ -55,20 +44,14 @@ impl Access {
         if let Some(identity) = known.filter(|identity| identity.caller == *caller) {
             return Ok(Grant { identity, token: sha256 });
         }
-        let principal = state.principals().get(&(caller.role, caller.id.clone()));
-        let is_good = self.insecure_dev
-            || token.is_empty() && principal.is_some_and(|known| !known.revoked && known.expires_at > now)
-            || state.join_ticket(token).is_some();
+
+        let is_good = self.insecure_dev || state.join_ticket(token).is_some();
         let identity =
             state.identify_principal(caller.clone()).filter(|_| is_good).ok_or_else(token_ended)?;
         Ok(Grant { identity, token: None })
     }
 
     /// Who calls. O(log n) in the number of principals.
-    pub fn caller(&self, metadata: &MetadataMap, replica: &Replica, now: i64) -> Result<Caller, Status> {
-        self.grant(metadata, replica, now).map(|grant| grant.identity.caller)
-    }
-
     pub(super) fn grant(&self, metadata: &MetadataMap, replica: &Replica, now: i64) -> Result<Grant, Status> {
         let believed = |caller| {
             replica
@@ -189,7 +172,7 @@ pub(super) fn token_ended() -> Status {
 }
 
 /// Refuses a caller whose role the table does not admit to `path`.
-pub fn allow(path: &str, caller: &Caller) -> Result<(), Status> {
+fn allow(path: &str, caller: &Caller) -> Result<(), Status> {
     let admitted = Operation::of(path).map_or(&[][..], |operation| operation.roles);
     if admitted.contains(&caller.role) {
         return Ok(());
@@ -214,7 +197,7 @@ pub(super) fn bearer(metadata: &MetadataMap) -> Option<&str> {
 pub(super) fn fresh_token() -> Result<String, Status> {
     let mut bytes = [0_u8; 32];
     getrandom::fill(&mut bytes).map_err(|e| Status::internal(format!("no randomness: {e}")))?;
-    Ok(bytes.iter().map(|b| format!("{b:02x}")).collect())
+    Ok(hex::encode(bytes))
 }
 
 pub(super) fn session_ended() -> Status {
@@ -300,20 +283,26 @@ mod tests {
             replica.0.apply(revision, &entry).result.unwrap();
         }
         let access = Access { insecure_dev: false };
-        let readmits = |token: &[u8], now| access.readmit(&caller, token, &replica, now).is_ok();
+        let readmits = |token: &[u8], now| access.grant_again(&caller, token, &replica, now).is_ok();
         assert!(readmits(&hash("new"), 9) && !readmits(&hash("new"), 10));
         assert!(!readmits(&hash("old"), 9));
-        assert!(readmits(&[], 9), "a former version does not say which token it was");
+        assert!(!readmits(&[], 9));
     }
 
     #[test]
     fn without_a_token_nobody_is_anybody_but_in_development() {
         let (none, replica) = (MetadataMap::new(), Replica::default());
-        assert!(Access { insecure_dev: false }.caller(&none, &replica, 0).is_err());
-        assert_eq!(Access { insecure_dev: true }.caller(&none, &replica, 0).unwrap(), operator());
+        assert!(Access { insecure_dev: false }.grant(&none, &replica, 0).is_err());
+        assert_eq!(
+            Access { insecure_dev: true }.grant(&none, &replica, 0).unwrap().identity.caller,
+            operator()
+        );
         let mut bearer = MetadataMap::new();
         bearer.insert("authorization", "Bearer buyer:acme".parse().unwrap());
-        assert!(Access { insecure_dev: false }.caller(&bearer, &replica, 0).is_err());
-        assert_eq!(Access { insecure_dev: true }.caller(&bearer, &replica, 0).unwrap().role, Buyer);
+        assert!(Access { insecure_dev: false }.grant(&bearer, &replica, 0).is_err());
+        assert_eq!(
+            Access { insecure_dev: true }.grant(&bearer, &replica, 0).unwrap().identity.caller.role,
+            Buyer
+        );
     }
 }

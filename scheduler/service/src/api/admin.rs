@@ -314,7 +314,7 @@ pub(super) async fn put_policy(
     let keeps_totp = request.policy.as_ref().is_some_and(|policy| policy.operators_need_totp.is_none());
     let mut policy =
         required("policy", request.policy).and_then(wire::read_policy).map_err(|r| refused(&r))?;
-    // An older client drops the rules that it does not know.
+    // The rules that a request leaves out stay as they are.
     if keeps_rules {
         policy.commercial = core.read(None).await?.state.0.policy().commercial.clone();
     }

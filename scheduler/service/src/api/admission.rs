@@ -25,10 +25,12 @@ impl Core {
         grant.authorise(path).map(|()| grant.identity.caller)
     }
 
-    /// The same, with a core that reads with the caller's rights and writes in its name.
+    /// The same, with a core that reads with the caller's rights and writes in its name. It waits for a format upgrade.
     pub async fn enter(&self, path: &str, metadata: &MetadataMap) -> Result<(Core, Caller), Status> {
         let grant = self.grant_for(path, metadata).await?;
         grant.authorise(path)?;
+        self.await_format(path).await?;
+
         let caller = grant.identity.caller.clone();
         Ok((self.clone().serving(grant), caller))
     }

@@ -339,8 +339,8 @@ impl Session {
         let welcome = v1::Welcome {
             cluster_id: self.core.consensus.cluster_id().to_owned(),
             applied_seq: self.applied_seq,
-            lists_refused: refusals.is_some(),
-            refused: refusals.unwrap_or_default(),
+            lists_refused: true,
+            refused: refusals,
         };
         self.send(writer, coordinator_message::Body::Welcome(welcome)).await?;
         self.send_coordinators(writer).await?;
@@ -583,8 +583,7 @@ impl Session {
         }
 
         let count = events.len() as u64;
-        let format = self.core.consensus.with_view(|view| view.state.0.format());
-        let command = agent_reports::command(self.plant.clone(), self.outbox.clone(), events, format)
+        let command = agent_reports::command(self.plant.clone(), self.outbox.clone(), events)
             .map_err(|refusal| Some(refused(&refusal)))?;
         let outcome =
             self.core.planner.execute(operator(), None, command).await.map_err(|f| Some(failure(f)))?;

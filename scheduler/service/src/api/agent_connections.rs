@@ -86,7 +86,7 @@ impl AgentConnections {
     }
 
     /// Rings for what this node applies, until it stops; then nobody is to wait for the bell any more.
-    pub async fn attend(self: Arc<Self>, history: History, consensus: consensus::Handle<Replica>) {
+    pub(crate) async fn attend(self: Arc<Self>, history: History, consensus: consensus::Handle<Replica>) {
         let mut seen = history.newest();
         while history.wait_after(seen).await {
             let whose = match history.after(seen) {

@@ -9,7 +9,7 @@ use super::path;
 use super::status::{self, refused};
 use super::{Core, booked_times, key};
 use crate::planner::notes;
-use crate::planner::proposal::{self, Proposal};
+use crate::planner::{self, Proposal};
 use crate::wire::{booking as wire, unknown_enum};
 use millpool_alliance::command::{Caller, Request as RequestKey};
 use millpool_alliance::details::Details;
@@ -80,7 +80,7 @@ struct Amendment {
     omitted: Omitted,
 }
 
-/// The parts that a request leaves out, as an older client does. They stay as booked.
+/// The parts that a request leaves out. They stay as booked.
 #[derive(Clone, Copy)]
 struct Omitted {
     objective: bool,
@@ -140,7 +140,7 @@ impl Amendment {
         let price_max_fen = limit_fen.map(|fen| (fen - one_off_fen).max(PRICE_LIMIT_MIN_FEN));
         let terms = Terms { price_max_fen, ..self.terms_in(state) };
 
-        match proposal::amendment(state, caller, self.id, order, &terms) {
+        match planner::amendment(state, caller, self.id, order, &terms) {
             Ok(proposal) => Ok(proposal.with_fee_limit(self.fee_max_fen).based_on(state)),
             Err(refusal) => Err(with_one_offs(refusal, limit_fen, one_off_fen)),
         }
@@ -190,9 +190,9 @@ impl Amendment {
         Err(Refusal { field: "base_order".into(), ..Refusal::new(Reason::RevisionMismatch, message) })
     }
 
-    /// Restores the supplies, which an older client drops from both the new order and its base.
+    /// Restores the supplies, if the request leaves them out of both the new order and its base.
     fn with_kept_supplies(&self, order: Order, current: &Order) -> Order {
-        if self.omitted.supplies { order.with_supplies(current.supplies()) } else { order }
+        if self.omitted.supplies { order.with_supplies(current.supplies) } else { order }
     }
 
     /// Restores the reference and the details that a request does not mention. An empty field
@@ -320,7 +320,7 @@ fn keep_first_article_time(current: &Order, amended: &mut Order) {
 
 /// Has the parts delivered if the order buys a delivery and names no handover.
 fn default_to_delivery(order: &mut Order) {
-    if order.supplies().delivery {
+    if order.supplies.delivery {
         let options = Arc::make_mut(order.options.get_or_insert_default());
         options.handover.get_or_insert(Handover::Deliver);
     }
@@ -357,7 +357,7 @@ fn with_one_offs(refusal: Refusal, limit_fen: Option<i64>, one_off_fen: i64) -> 
 fn shown_notes(state: &State, lots: &[Arc<Booking>], terms: &Terms, automatic: &Automatic) -> Vec<v1::Note> {
     let Some(whole) = Whole::of(lots) else { return Vec::new() };
 
-    let mut notes = notes::of_booking_in(state, whole, terms);
+    let mut notes = notes::of_booking(state, whole, terms);
     notes.extend(automatic.notes(&whole.first.order));
     order::shown(notes)
 }
@@ -370,7 +370,7 @@ fn propose_resolution(
 ) -> Result<Proposal, Refusal> {
     match v1::ShortDeliveryChoice::try_from(choice) {
         Ok(v1::ShortDeliveryChoice::Accept) => Proposal::of(state, caller, Command::AcceptShort { booking }),
-        Ok(v1::ShortDeliveryChoice::Remake) => proposal::remake(state, caller, booking),
+        Ok(v1::ShortDeliveryChoice::Remake) => planner::remake(state, caller, booking),
         _ => Err(unknown_enum("choice", choice, "accept or remake")),
     }
 }
@@ -423,7 +423,7 @@ async fn change(
 
     match mode {
         Mode::Preview => {
-            let previewed = core.planner.preview_with_state(caller.clone(), propose).await;
+            let previewed = core.planner.preview(caller.clone(), propose).await;
             let (Proposal { lots, fee_fen, .. }, after) = previewed.map_err(status::failure)?;
             let booking =
                 Whole::of(&lots).map(|whole| booking::shown(&after, &caller, whole)).unwrap_or_default();

@@ -7,7 +7,7 @@ use millpool_alliance::parts::terms::AnswerTerms;
 use millpool_alliance::parts::{AskedPlant, Enquiry, EnquiryStage, nearby_quantities, part_key};
 use millpool_alliance::registry::Machine;
 use millpool_alliance::supplies::PriceList;
-use millpool_alliance::{BookingId, Feature, Order, PlantId, State};
+use millpool_alliance::{BookingId, Order, PlantId, State};
 use millpool_proto::v1;
 
 const DAY_S: i64 = 86_400;
@@ -266,8 +266,7 @@ fn add_likely_route(state: &State, order: &Order, plant: &PlantId, answer: &mut 
     let plants = state.eligible_plants(order).unwrap_or_default();
     let Some(own) = plants.get(plant).and_then(likely) else { return };
     let can_cut = |class: &String| cutting.contains(&class.as_str());
-    let may_share =
-        answer.size.is_some() && state.has(Feature::LeadTimes) && state.prices_by_lines() && !can_cut(&own);
+    let may_share = answer.size.is_some() && state.prices_by_lines() && !can_cut(&own);
     let first = plants.values().filter_map(likely).filter(|class| may_share && can_cut(class)).min();
 
     answer.open_steps = Vec::from_iter(first.as_ref().map(|_| 0));

@@ -16,7 +16,7 @@ use millpool_alliance::refusal::{text, within};
 use millpool_alliance::registry::Role;
 use millpool_alliance::window::LATEST;
 use millpool_alliance::{
-    Booking, BookingId, Command, Feature, MachineId, Outcome, PrincipalId, Reason, Refusal, State, Terms,
+    Booking, BookingId, Command, MachineId, Outcome, PrincipalId, Reason, Refusal, State, Terms,
 };
 use millpool_messages::msg;
 use millpool_proto::v1;
@@ -76,7 +76,7 @@ pub(super) async fn book_under(
     let (header, booking) = booked(&core, &caller, &outcome)?;
     let whole = outcome.result.as_ref().ok().and_then(|reply| Whole::of(reply.lots()));
     let notes = whole.map(|whole| {
-        let of_dates = core.consensus.with_view(|view| notes::of_booking_in(&view.state.0, whole, &terms));
+        let of_dates = core.consensus.with_view(|view| notes::of_booking(&view.state.0, whole, &terms));
         [of_dates, searched, automatic.notes(&whole.first.order)]
     });
     let learned = whole.map(|Whole { first, .. }| {
@@ -110,10 +110,7 @@ fn unique_line(request: &v1::BookRequest) -> Option<OrderLine> {
 /// Checks the applied state. The planner checks again, with the bookings in flight.
 fn check_unique(core: &Core, caller: &Caller, line: &OrderLine) -> Result<(), Refusal> {
     text("order.reference", line.reference.trim(), 1, REFERENCE_LENGTH_MAX)?;
-    core.consensus.with_view(|view| {
-        view.state.0.require(Feature::Purchases, "unique_reference")?;
-        view.state.0.check_unique_reference(&caller.id, line)
-    })
+    core.consensus.with_view(|view| view.state.0.check_unique_reference(&caller.id, line))
 }
 
 pub(super) fn read_terms(terms: Option<v1::Terms>) -> Result<Terms, Refusal> {

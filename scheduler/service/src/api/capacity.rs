@@ -11,7 +11,7 @@ use millpool_alliance::overtime::OvertimeTerms;
 use millpool_alliance::planning::Planning;
 use millpool_alliance::registry::{Machine, Plant, Role};
 use millpool_alliance::zone::ZoneOffsets;
-use millpool_alliance::{Command, Feature, OfferId, PlantId, Reason, Refusal, Reply, State};
+use millpool_alliance::{Command, OfferId, PlantId, Reason, Refusal, Reply, State};
 use millpool_messages::{Message, msg};
 use millpool_proto::v1;
 use std::collections::BTreeMap;
@@ -168,22 +168,11 @@ pub(super) async fn create_offer(
 }
 
 /// The command that creates an offer, with the time zone of the machine's plant resolved.
-fn lend(
-    state: &State,
-    now: i64,
-    mut offer: Offer,
-    overtime: Option<OvertimeTerms>,
-) -> Result<Command, Refusal> {
+fn lend(state: &State, now: i64, offer: Offer, overtime: Option<OvertimeTerms>) -> Result<Command, Refusal> {
     let station = state.stations().get(&offer.machine);
     let station = station.ok_or_else(|| Refusal::unknown("offer.machine_id", &offer.machine))?;
     let plant = &station.machine.plant;
     let plant = state.plants().get(plant).ok_or_else(|| Refusal::unknown("plant_id", plant))?;
-    if offer.standing {
-        state.require(Feature::PlantCalendars, "a standing offer")?;
-    }
-    if !state.has(Feature::PlantCalendars) && overtime.is_none() {
-        return offer.expand(&plant.time_zone).map(|()| Command::CreateOffer(offer));
-    }
     offer.check()?;
     let zone = ZoneOffsets::resolve(&plant.time_zone, offer.shift_period(now.max(state.now())))?;
     Ok(match overtime {

@@ -6,7 +6,7 @@ use super::{Core, key};
 use crate::wire::{catalogue as wire, registry, required};
 use millpool_alliance::command::Caller;
 use millpool_alliance::registry::Machine;
-use millpool_alliance::{Command, Feature, Refusal, Reply, State};
+use millpool_alliance::{Command, Refusal, Reply, State};
 use millpool_proto::v1;
 use std::sync::Arc;
 use tonic::Status;
@@ -64,10 +64,6 @@ pub(super) fn resolve_order(state: &State, order: &mut v1::Order) -> Result<(), 
         if options.handover == 0 {
             options.set_handover(v1::Handover::Deliver);
         }
-    }
-    // Round stock could be ordered before its shape was stored.
-    if let Some(details) = order.details.as_mut().filter(|_| !state.has(Feature::OrderOptions)) {
-        details.diameter_mm = 0;
     }
     if let Some(options) = &mut order.options {
         let rules = state.policy().fulfilment.as_ref().filter(|_| options.first_article);

@@ -13,12 +13,12 @@ use crate::drawings::{Content, DrawingStore, UPLOAD_PATIENCE, in_time, reference
 use crate::wire::{Mapped as _, booking as wire};
 use bytes::Bytes;
 use futures::{Stream, StreamExt as _, TryStreamExt as _, stream};
-use millpool_alliance::details::{Drawing, file_of_format_18};
+use millpool_alliance::details::Drawing;
 use millpool_alliance::fulfilment::{Act, Action};
 use millpool_alliance::program::Sha256;
 use millpool_alliance::refusal::within;
 use millpool_alliance::registry::Role;
-use millpool_alliance::{BookingId, Caller, Feature, Order, PrincipalId, Reason, Refusal, State};
+use millpool_alliance::{BookingId, Caller, Order, PrincipalId, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::{state::v1 as stored, v1};
 use std::time::Duration;
@@ -64,10 +64,6 @@ impl Core {
         parts: impl Stream<Item = Result<Bytes, Status>> + Unpin,
     ) -> Result<v1::Drawing, Status> {
         millpool_alliance::details::check_drawing_name("name", name).map_err(|r| refused(&r))?;
-        if let Some(feature) = file_of_format_18(name).filter(|_| !self.applied().has(Feature::CadFiles)) {
-            self.linearize().await?;
-            self.applied().require(Feature::CadFiles, feature).map_err(|r| refused(&r))?;
-        }
         Ok(wire::drawing(&self.drawing_store()?.put(&caller.id, name, parts).await?))
     }
 

@@ -19,6 +19,8 @@ const RESPONSE_ID: &str = "millpool-response-id";
 /// Most errors that a node logs in a second, so that no client fills its disk.
 const LOGGED_MAX: u64 = 10;
 const PATH_LENGTH_MAX: usize = 100;
+/// Most languages of a header that count. The library can panic when it sorts over 20, if a weight is `NaN`.
+const LANGUAGES_MAX: usize = 16;
 /// A longer translation could exceed a gRPC client's limit of 8 KiB for headers.
 const TRANSLATION_BYTES_MAX: usize = 900;
 
@@ -146,18 +148,12 @@ fn in_chinese(status: &Status) -> Option<Status> {
 
 /// Whether an `Accept-Language` header ranks Chinese above English.
 fn prefers_chinese(header: &str) -> bool {
-    let mut best_weight = 0.0;
-    let mut is_chinese = false;
+    let ranges: Vec<&str> = header.split(',').take(LANGUAGES_MAX).collect();
+    let ranked = accept_language::parse_with_quality(&ranges.join(",").to_ascii_lowercase());
 
-    for range in header.to_ascii_lowercase().split(',') {
-        let language = range.split(['-', '_', ';']).next().unwrap_or_default().trim();
-        let weight: f32 = range.split_once("q=").map_or(1.0, |(_, q)| q.trim().parse().unwrap_or(0.0));
-        if ["zh", "en"].contains(&language) && weight > best_weight {
-            best_weight = weight;
-            is_chinese = language == "zh";
-        }
-    }
-    is_chinese
+    let accepted = ranked.iter().filter(|(_, weight)| *weight > 0.0);
+    let mut languages = accepted.filter_map(|(tag, _)| tag.split(['-', '_']).next());
+    languages.find(|language| ["zh", "en"].contains(language)) == Some("zh")
 }
 
 #[cfg(test)]
@@ -172,6 +168,12 @@ mod tests {
         for header in ["", "*", "en-GB,zh", "zh;q=0", "zh;q=x", "zha"] {
             assert!(!prefers_chinese(header), "{header}");
         }
+    }
+
+    #[test]
+    fn a_long_header_with_weights_that_are_no_numbers_is_read() {
+        let others: String = (0..500).map(|k| format!(",de;q=0.{},fr;q=NaN", k * 7 % 10)).collect();
+        assert!(prefers_chinese(&format!("zh{others}")));
     }
 
     #[test]

@@ -125,7 +125,7 @@ impl Forward for Forwarded {
 async fn execute(core: Core, request: v1::ForwardRequest) -> Result<Vec<u8>, Status> {
     let malformed = |e: String| Status::invalid_argument(format!("the forwarded request: {e}"));
     let caller = state::Caller::decode(request.principal).map_err(|e| malformed(e.to_string()))?;
-    let caller = registry::read_caller(&caller).map_err(|e| malformed(e.message))?;
+    let caller = registry::read_caller(&caller).map_err(|e| malformed(e.message.to_string()))?;
     if let Some(report) = super::diagnostics::answer_peer(&core, &request.method).await {
         return Ok(report);
     }
@@ -149,8 +149,10 @@ async fn execute(core: Core, request: v1::ForwardRequest) -> Result<Vec<u8>, Sta
         .consensus
         .with_view(|view| core.access.grant_again(&caller, &request.token_sha256, &view.state, now))?;
     grant.authorise(&request.method)?;
+    core.await_format(&request.method).await?;
+
     let bytes = request.request;
-    let core = Core { planner: core.planner.doubting(request.in_doubt), ..core }.serving(grant);
+    let core = Core { planner: core.planner.with_doubt(request.in_doubt), ..core }.serving(grant);
     match Operation::of(&request.method).and_then(|operation| operation.on_leader) {
         Some(handler) => handler(core, caller, bytes).await,
         None => Err(Status::unimplemented(format!("{} is not forwarded", request.method))),

@@ -3,7 +3,6 @@
 use super::status::refused;
 use super::{Core, key, path};
 use crate::wire::{Mapped, required};
-use millpool_alliance::documents::Extension;
 use millpool_alliance::holidays::{Holidays, PutHolidays};
 use millpool_alliance::ledger::Account;
 use millpool_alliance::registry::Role;
@@ -63,7 +62,7 @@ pub(super) async fn put(
     let accept_disturbance = request.accept_disturbance || request.preview;
     let command = zones.map(|zones| {
         let command = PutHolidays { holidays: holidays.clone(), zones, accept_disturbance };
-        Command::carrying(Extension::PutHolidays(command.into()))
+        Command::PutHolidays(command.into())
     });
     let (revision, planned) = core.execute_or_try(&caller, key, command).await?;
     if !request.preview {

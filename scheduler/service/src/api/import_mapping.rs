@@ -8,7 +8,7 @@ use millpool_alliance::command::Caller;
 use millpool_alliance::documents::{Document, DocumentKey, DocumentKind};
 use millpool_alliance::refusal::within;
 use millpool_alliance::registry::Role;
-use millpool_alliance::{Command, Feature, PlantId, PrincipalId, Reason, Refusal, State};
+use millpool_alliance::{Command, PlantId, PrincipalId, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use tonic::Status;
@@ -22,8 +22,6 @@ struct Layout<'a> {
     kind: &'a str,
     /// None for the company's default.
     plant: Option<PlantId>,
-    /// The caller is limited to that plant.
-    is_limited: bool,
 }
 
 impl<'a> Layout<'a> {
@@ -39,21 +37,18 @@ impl<'a> Layout<'a> {
 
         match core.rights().plant {
             Some(limit) if named.as_ref().is_some_and(|plant| *plant != limit) => Err(outside(&limit)),
-            limit => Ok(Self { owner, kind, is_limited: limit.is_some(), plant: limit.or(named) }),
+            limit => Ok(Self { owner, kind, plant: limit.or(named) }),
         }
     }
 
-    /// The number of the company's plants. The layout's must be one of them.
-    fn check_plant(&self, state: &State) -> Result<usize, Refusal> {
-        let plants = state.plants().values().filter(|plant| {
+    /// The layout's plant must be one of the company's.
+    fn check_plant(&self, state: &State) -> Result<(), Refusal> {
+        let Some(id) = &self.plant else { return Ok(()) };
+
+        let is_own = state.plants().get(id).is_some_and(|plant| {
             self.owner.role == Role::Member && plant.member.as_str() == self.owner.id.as_str()
         });
-        let ids: Vec<_> = plants.map(|plant| &plant.id).collect();
-
-        match &self.plant {
-            Some(plant) if !ids.contains(&plant) => Err(Refusal::unknown("plant_id", plant)),
-            _ => Ok(ids.len()),
-        }
+        if is_own { Ok(()) } else { Err(Refusal::unknown("plant_id", id)) }
     }
 
     fn key(&self, plant: Option<&PlantId>) -> DocumentKey {
@@ -70,12 +65,9 @@ impl<'a> Layout<'a> {
         Ok(saved.map(|saved| String::from_utf8_lossy(&saved.content).into_owned()).unwrap_or_default())
     }
 
-    /// Earlier formats have only the company's mapping, which one of several plants must not change.
     fn key_to_write(&self, state: &State) -> Result<DocumentKey, Refusal> {
-        if self.check_plant(state)? > 1 && self.is_limited {
-            state.require(Feature::PlantMappings, "plant_id")?;
-        }
-        Ok(self.key(self.plant.as_ref().filter(|_| state.has(Feature::PlantMappings))))
+        self.check_plant(state)?;
+        Ok(self.key(self.plant.as_ref()))
     }
 }
 

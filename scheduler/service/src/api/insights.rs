@@ -1,16 +1,15 @@
 //! `InsightService`: plan cost over time, refused demand, and what lending means for the plants.
 //!
 //! Refusals never pass through the log, so the leader counts them in memory and reports them every few seconds, together with
-//! the hours that members won and lost. Before format 17, plan history is in memory too.
+//! the hours that members won and lost.
 
 mod lending;
 mod savings;
 
-use super::plan::last_optimisation;
 use super::{Core, operator};
 use crate::planner::{Failure, lost_hours};
 use millpool_alliance::learning::{Demand, DemandReport, PlanPoint, ReviewCursor};
-use millpool_alliance::{Caller, Command, Feature, Operation, Order, PrincipalId, Reason};
+use millpool_alliance::{Caller, Command, Operation, Order, PrincipalId, Reason};
 use millpool_proto::v1;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -18,8 +17,6 @@ use std::time::Duration;
 use tokio::time::Instant;
 use tonic::Status;
 
-const POINTS_MAX: usize = 1000;
-const SAMPLE_EVERY: Duration = Duration::from_secs(1);
 /// A leader that crashes loses the refusals of at most this time.
 const REPORT_EVERY: Duration = Duration::from_secs(2);
 /// A buyer's refusals of one order for one cause count once in this time, because a form asks again with every edit.
@@ -41,7 +38,6 @@ pub(super) struct Insights {
 
 #[derive(Default)]
 struct Kept {
-    optimisations: Vec<v1::Optimisation>,
     refused: Refusals,
     /// When a refusal was counted and its seconds of work, by buyer, order reference and cause.
     recent: BTreeMap<(PrincipalId, String, Cause), (Instant, u64)>,
@@ -91,18 +87,6 @@ impl Insights {
             metrics::counter!("millpool_demand_refused_total", "class" => class, "reason" => reason)
                 .increment(1);
         }
-    }
-
-    fn record(&self, optimisation: v1::Optimisation) {
-        let points = &mut self.lock().optimisations;
-        if points.last() == Some(&optimisation) {
-            return;
-        }
-        if points.len() == POINTS_MAX {
-            let mut index = 0..;
-            points.retain(|_| index.next().is_some_and(|k| k % 2 == 0));
-        }
-        points.push(optimisation);
     }
 
     fn lock(&self) -> MutexGuard<'_, Kept> {
@@ -163,22 +147,6 @@ impl Core {
         }
         reported
     }
-
-    /// Records committed optimisations until the state does. Followers do so too, so the series survives a failover.
-    pub(super) async fn record_optimisations(self) {
-        let mut seen = 0;
-        let is_needed = || self.consensus.with_view(|view| !view.state.0.has(Feature::Histories));
-        while is_needed() && self.history.wait_after(seen).await {
-            seen = self.history.newest();
-            if let Some(optimisation) = self.consensus.with_view(|view| last_optimisation(&view.state.0)) {
-                self.insights.record(optimisation);
-            }
-            tokio::select! {
-                _ = self.consensus.stop_reason() => return,
-                () = tokio::time::sleep(SAMPLE_EVERY) => {}
-            }
-        }
-    }
 }
 
 pub(super) async fn get(
@@ -207,11 +175,10 @@ pub(super) async fn get(
     }
     let mut refused: Vec<_> = sums.into_values().collect();
     refused.sort_by_key(|row| std::cmp::Reverse(row.requests));
-    let stored: Vec<_> = state.plan_history().map(optimisation).collect();
     Ok(v1::GetInsightsResponse {
         header: Some(core.header(state.revision())),
         since_s: state.review_cursor().map_or(core.insights.since_s, |cursor| cursor.since),
-        optimisations: if stored.is_empty() { kept.optimisations.clone() } else { stored },
+        optimisations: state.plan_history().map(optimisation).collect(),
         refused,
         earnings,
         own_orders,
@@ -264,16 +231,5 @@ mod tests {
             kept.count(&PrincipalId::trusted("bo"), &k.to_string(), cause, 1);
         }
         assert_eq!((kept.recent.len(), kept.refused[&cause].0), (RECENT_MAX, RECENT_MAX as u64 + 5));
-    }
-
-    #[test]
-    fn a_long_series_is_thinned_and_keeps_its_ends() {
-        let insights = Insights::new(0);
-        for at_s in (0..5000).flat_map(|at_s| [at_s, at_s]) {
-            insights.record(v1::Optimisation { at_s, ..Default::default() });
-        }
-        let times: Vec<i64> = insights.lock().optimisations.iter().map(|point| point.at_s).collect();
-        assert!(times.len() <= POINTS_MAX && times.is_sorted_by(|a, b| a < b));
-        assert_eq!((times[0], times[times.len() - 1]), (0, 4999));
     }
 }

@@ -243,7 +243,6 @@ fn scarce_machines(state: &State, member: Option<&MemberId>) -> Vec<v1::ScarceMa
 mod tests {
     use super::*;
     use millpool_alliance::Command;
-    use millpool_alliance::documents::Extension;
     use millpool_alliance::learning::bid_prices::{BidPrice, BidPrices};
     use millpool_alliance::registry::MachineClass::Mill;
     use millpool_alliance::sample::*;
@@ -258,7 +257,7 @@ mod tests {
         let prices = [("ours", 600), ("theirs", 1200)]
             .map(|(id, fen_per_hour)| BidPrice { machine: machine_id(id), fen_per_hour });
         let prices = BidPrices { at: alliance.now, prices: prices.into() };
-        alliance.ok(operator(), Command::carrying(Extension::PutBidPrices(prices.into())));
+        alliance.ok(operator(), Command::PutBidPrices(prices.into()));
 
         let shown = |member: Option<&MemberId>| -> Vec<String> {
             scarce_machines(&alliance.state, member).into_iter().map(|row| row.machine_id).collect()

@@ -48,7 +48,6 @@ mod instance;
 mod join;
 mod last_disturbance;
 mod learning;
-mod legacy;
 mod list_length;
 mod list_limits;
 mod note_numbers;
@@ -86,30 +85,24 @@ mod stream;
 mod tokens;
 mod totp;
 mod transport;
+mod upgrade;
 
 pub use crate::status::{DOMAIN, failed, failed_with, reason, reasons, refused};
 pub use access::{Access, SIDE, hash as token_hash};
-#[doc(hidden)]
 pub use connection::API_DOWNLOAD;
-#[doc(hidden)]
 pub use events::{event_of_alert, event_of_notification};
-#[doc(hidden)]
 pub use exchange::Exchange;
 pub use forward::Forwarded;
-#[doc(hidden)]
 pub use list_length::{SCHEMA, check_lists};
 pub use millpool_proto::path;
 pub use millpool_scheduler_store::operator;
 pub use offline::plants_silent;
 pub use operations::{OPERATIONS, TABLE, add_services};
 pub use people::ALLIANCE;
-#[doc(hidden)]
 pub use policy::preset_command;
-#[doc(hidden)]
-pub use quota::MemoryQuotas as Held;
 pub use quota::{HELD_MAX, MemoryQuotas};
 pub use row::Operation;
-pub use sign_in::{NewSession, ResetMail, VerifiedIdentity};
+pub use sign_in::{NewSession, ResetMail};
 
 use crate::checks::Checks;
 use crate::clock::Clock;
@@ -137,7 +130,7 @@ pub const IN_DOUBT: &str = "millpool-in-doubt";
 /// How long a request waits for a leader before it is refused.
 pub const LEADER_WAIT: Duration = Duration::from_secs(5);
 /// Largest message that a client may send, bytes.
-pub const MESSAGE_BYTES_MAX: usize = 1024 * 1024;
+pub(crate) const MESSAGE_BYTES_MAX: usize = 1024 * 1024;
 /// Largest order list, bytes. It must fit a message between nodes.
 const ORDER_LIST_BYTES_MAX: usize = 3 * MESSAGE_BYTES_MAX;
 /// Largest change to own work, bytes. It must fit a forwarded request.
@@ -145,20 +138,19 @@ const OWN_CHANGE_BYTES_MAX: usize = 8 * MESSAGE_BYTES_MAX;
 /// Messages up to here are read, to be refused with all that a refusal says; larger ones are cut off, bytes.
 pub const MESSAGE_BYTES_READ_MAX: usize = 4 * MESSAGE_BYTES_MAX;
 /// Largest page of a list.
-pub const PAGE_MAX: u32 = 1000;
+pub(crate) const PAGE_MAX: u32 = 1000;
 /// Page of a list if none is asked for.
-pub const PAGE_DEFAULT: u32 = 100;
+pub(crate) const PAGE_DEFAULT: u32 = 100;
 /// Longest request id, characters. This is the limit that clients meet: the state machine's own is wider.
 const REQUEST_ID_LENGTH_MAX: usize = 64;
 /// Longest page token, characters.
 const PAGE_TOKEN_LENGTH_MAX: usize = 80;
 /// Backups on their way at once.
-pub const BACKUPS_MAX: usize = 1;
+pub(crate) const BACKUPS_MAX: usize = 1;
 /// Empty messages on a watch at least this often.
-pub const WATCH_PROGRESS: Duration = Duration::from_secs(10);
+pub(crate) const WATCH_PROGRESS: Duration = Duration::from_secs(10);
 
 /// [`MESSAGE_BYTES_READ_MAX`] for one RPC. A change to own work is up to three times as large in JSON.
-#[doc(hidden)]
 pub fn bytes_read_max(rpc: &str) -> usize {
     if rpc == path::PlanOwnWork { 3 * OWN_CHANGE_BYTES_MAX } else { MESSAGE_BYTES_READ_MAX }
 }
@@ -195,13 +187,10 @@ pub struct Core {
     /// The CA certificates for join tokens, PEM; set once at start-up.
     pub ca_pem: Arc<OnceLock<String>>,
     /// What the node's parts report about themselves.
-    #[doc(hidden)]
     pub checks: Checks,
     /// The commit that the program was built from; set once at start-up.
-    #[doc(hidden)]
     pub commit: Arc<OnceLock<&'static str>>,
     /// Whether the data was restored for a drill; set once at start-up.
-    #[doc(hidden)]
     pub drill: Arc<OnceLock<bool>>,
     records: Records,
     agent_contacts: Arc<agent_contacts::AgentContacts>,
@@ -266,7 +255,6 @@ impl Core {
         core.attend_agents(silent_after);
         tokio::spawn(core.clone().forget_programs());
         tokio::spawn(core.clone().roll_standing_offers());
-        tokio::spawn(core.clone().record_optimisations());
         tokio::spawn(core.clone().keep_reporting_demand());
         background::spawn(&core, events::wake_readers(core.clone()));
         order_list::maintain(core.clone());
@@ -276,12 +264,11 @@ impl Core {
     }
 
     /// Whether this node is a drill copy, which sends no webhook, mail or remote command.
-    #[doc(hidden)]
     pub fn is_drill(&self) -> bool {
         self.drill.get() == Some(&true)
     }
 
-    /// The commit for responses. It is never empty, so that clients can tell this release from earlier ones.
+    /// The commit for responses. It is never empty.
     fn built_from(&self) -> String {
         self.commit.get().copied().unwrap_or("unknown").to_owned()
     }
@@ -315,9 +302,9 @@ impl Core {
     }
 
     /// Waits, for at most [`LEADER_WAIT`], for a step that a new leader takes by itself.
-    async fn wait_while(&self, is_starting: impl Fn(&State) -> bool) {
+    async fn wait_while(&self, is_starting: impl Fn() -> bool) {
         let begun = Instant::now();
-        while begun.elapsed() < LEADER_WAIT && self.consensus.with_view(|view| is_starting(&view.state.0)) {
+        while begun.elapsed() < LEADER_WAIT && is_starting() {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     }
@@ -365,7 +352,7 @@ impl Core {
     ) -> Result<Arc<Outcome>, Status> {
         let is_known =
             self.consensus.with_view(|view| view.state.0.answered(&caller, Some(&request)).is_some());
-        let planner = self.planner.doubting(self.planner.in_doubt() || is_known);
+        let planner = self.planner.with_doubt(self.planner.in_doubt() || is_known);
         planner.refuse(caller, request, refusal).await.map_err(status::failure)
     }
 

@@ -74,7 +74,7 @@ impl Core {
         let agents: Vec<_> = agents.collect();
         let is_away = |word: &Word, least: Duration| word.at.elapsed() >= least;
         let unheard = agents.iter().filter(|(_, word)| word.is_some_and(|word| is_away(&word, UNHEARD_MIN)));
-        self.planner.leave_alone(led.term, unheard.map(|(plant, _)| PlantId::clone(plant)).collect());
+        self.planner.set_disconnected(led.term, unheard.map(|(plant, _)| PlantId::clone(plant)).collect());
         // Whoever was not heard since then may have been missed by the last leader for almost as long as it takes to be noted.
         let before_led_s = led.since_s - self.clock.stretch_s(silent_after);
         let turns = |(plant, word): (&PlantId, Option<Word>)| {

@@ -2,10 +2,10 @@
 
 use super::Core;
 use crate::planner::notes::{self, Note};
-use crate::planner::open_time::needs_pauses;
+use crate::planner::pool::needs_pauses;
 use crate::wire::{booking as wire, required};
 use millpool_alliance::fulfilment::Handover;
-use millpool_alliance::{Caller, Feature, Order, PlantId, Reason, Refusal, State};
+use millpool_alliance::{Caller, Order, PlantId, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::v1;
 
@@ -53,7 +53,7 @@ fn read_for(core: &Core, buyer: Option<&Caller>, mut order: Option<v1::Order>) -
     }
     let state = core.applied().as_of(core.clock.now_s());
     // The planner refuses an invalid order, unless the request is a repeat of one that was valid.
-    if !state.has(Feature::OrderDetails) || order.check(state.now()).is_err() {
+    if order.check(state.now()).is_err() {
         return Ok(order);
     }
     for k in automatic.0 {
@@ -106,8 +106,8 @@ pub(super) fn shown(notes: impl IntoIterator<Item = Note>) -> Vec<v1::Note> {
         .into_iter()
         .map(|note| v1::Note {
             code: note.code.to_owned(),
-            typed_text: crate::wire::typed(&note.text),
-            text: note.text,
+            typed_text: Some((&note.text).into()),
+            text: note.text.english().to_owned(),
         })
         .collect()
 }
@@ -116,8 +116,8 @@ pub(super) fn shown(notes: impl IntoIterator<Item = Note>) -> Vec<v1::Note> {
 pub(super) fn shown_refusal(refusal: &Refusal) -> v1::OrderRefusal {
     v1::OrderRefusal {
         reason: refusal.reason.code().to_owned(),
-        message: millpool_locales::dated(&refusal.typed()),
-        typed_message: Some((&refusal.typed()).into()),
+        message: millpool_locales::dated(&refusal.message),
+        typed_message: Some((&refusal.message).into()),
         field: refusal.field.clone(),
         value: refusal.value.clone(),
         accepted: refusal.accepted.clone(),

@@ -67,7 +67,7 @@ fn managed(state: &State, caller: &Caller, login: &str) -> Result<Person, Refusa
     person.map(|person| Person::clone(person)).ok_or_else(|| Refusal::unknown("login", login))
 }
 
-/// The command that stores a person. It needs format 17 only if the profile changes.
+/// The command that stores a person. It has the profile only if that changes.
 fn put(state: &State, person: Person, profile: Profile) -> Command {
     match profile == state.profile(&person.login) {
         true => Command::PutPerson(Box::new(person)),

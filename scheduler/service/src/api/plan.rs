@@ -187,7 +187,7 @@ fn count_doubtful(state: &State) -> u32 {
     next.into_iter().take(FORECASTS_MAX).filter(is_doubtful).count() as u32
 }
 
-pub(super) fn last_optimisation(state: &State) -> Option<v1::Optimisation> {
+fn last_optimisation(state: &State) -> Option<v1::Optimisation> {
     state.optimisation().map(|o| v1::Optimisation {
         base_revision: o.figures.base_revision,
         committed_revision: o.committed_revision,
@@ -287,27 +287,26 @@ pub(super) async fn explain(
     };
     if matches!(&question, Question::Booking(booking) if booking.order.is_slot()) {
         let reason =
-            millpool_messages::msg!("slot-fixed", "a booking by the hour keeps its machine and time")
-                .into_sentence();
+            millpool_messages::msg!("slot-fixed", "a booking by the hour keeps its machine and time");
         return Ok(v1::ExplainResponse {
             header: Some(core.header(state.revision())),
-            typed_reasons: crate::wire::typed(&reason).into_iter().collect(),
-            reasons: vec![reason],
+            typed_reasons: vec![(&reason).into()],
+            reasons: vec![reason.to_string()],
             ..Default::default()
         });
     }
     let said = core.planner.explain(caller, question).await.map_err(status::failure)?;
     Ok(v1::ExplainResponse {
         header: Some(core.header(state.revision())),
-        typed_reasons: said.reasons.iter().filter_map(|reason| crate::wire::typed(reason)).collect(),
-        reasons: said.reasons,
+        typed_reasons: said.reasons.iter().map(Into::into).collect(),
+        reasons: said.reasons.iter().map(ToString::to_string).collect(),
         obstacles: said.obstacles.iter().map(wire::obstacle).collect(),
         relaxations: said
             .relaxations
             .into_iter()
             .map(|r| v1::Relaxation {
-                typed_what: crate::wire::typed(&r.what),
-                what: r.what,
+                typed_what: Some((&r.what).into()),
+                what: r.what.to_string(),
                 completes_at_s: r.completes_at,
                 price_fen: r.price_fen,
             })

@@ -5,16 +5,14 @@ use super::path;
 use super::status::{self, refused};
 use super::{Core, catalogue, key, operator};
 use crate::consensus::limits::ENTRY_BYTES_MAX;
-use crate::planner::Work;
+use crate::planner::{Failure, Work};
 use crate::wire::{self, Mapped as _, planning, required};
 use millpool_alliance::calendar::Calendar;
 use millpool_alliance::command::{Caller, Request as RequestKey};
 use millpool_alliance::import::{IMPORT_ROWS_MAX, Import, Row, RowRefusals};
 use millpool_alliance::planning::{Blocking, Planned, Planning};
 use millpool_alliance::refusal::within;
-use millpool_alliance::{
-    Command, Entry, Feature, MachineId, Outcome, PlantId, Reason, Refusal, Reply, State,
-};
+use millpool_alliance::{Command, Entry, MachineId, Outcome, PlantId, Reason, Refusal, Reply, State};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use std::collections::BTreeSet;
@@ -176,7 +174,6 @@ fn check_import(
     now: i64,
     request: v1::ImportMachinesRequest,
 ) -> Result<(Import, Planned, RowRefusals), Refusal> {
-    state.require(Feature::PlantCalendars, "a machine import")?;
     let plant = PlantId::parse(&request.plant_id)?;
     check_visible(state, caller, "plant_id", &plant)?;
     let (mut rows, mut refusals) = (Vec::new(), RowRefusals::new());
@@ -252,8 +249,8 @@ fn results(rows: &[v1::ImportedMachine], planned: &Planned, refusals: &RowRefusa
             machine_id: row.machine.as_ref().map(|machine| machine.id.clone()).unwrap_or_default(),
             outcome: v1::ImportOutcome::Refused.into(),
             field: if refusal.field == "machine_id" { "machine.id".into() } else { refusal.field.clone() },
-            message: millpool_locales::dated(&refusal.typed()),
-            typed_message: Some((&refusal.typed()).into()),
+            message: millpool_locales::dated(&refusal.message),
+            typed_message: Some((&refusal.message).into()),
         }),
     };
     rows.iter().zip(refusals).filter_map(result).collect()
@@ -313,8 +310,11 @@ impl Core {
                 }
                 let now = self.clock.now_s();
                 for plant in self.consensus.with_view(|view| view.state.0.plants_to_roll(now)) {
-                    if let Err(failure) = self.roll(&plant).await {
-                        tracing::warn!(%plant, %failure, "standing offers were not extended; will retry");
+                    match self.roll(&plant).await {
+                        Ok(()) | Err(Failure::Upgrading) => {}
+                        Err(failure) => {
+                            tracing::warn!(%plant, %failure, "standing offers were not extended; will retry")
+                        }
                     }
                 }
             }
@@ -325,7 +325,7 @@ impl Core {
         }
     }
 
-    async fn roll(&self, plant: &PlantId) -> Result<(), crate::planner::Failure> {
+    async fn roll(&self, plant: &PlantId) -> Result<(), Failure> {
         let zone = self.applied().zone_offsets(plant, self.clock.now_s())?;
         let command = Command::Planning(Box::new(Planning::Roll { plant: plant.clone(), zone }));
         self.planner.execute(operator(), None, command).await.map(drop)

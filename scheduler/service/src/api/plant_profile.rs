@@ -5,7 +5,6 @@ use super::status::failure;
 use super::{Core, key, path};
 use crate::planner::Work;
 use crate::wire::{Mapped, registry as wire, required};
-use millpool_alliance::documents::Extension;
 use millpool_alliance::fulfilment::reminders::SavePlant;
 use millpool_alliance::fulfilment::{PlantRecord, Site};
 use millpool_alliance::ledger::Account;
@@ -61,7 +60,7 @@ pub(super) async fn save(
 ) -> Result<v1::SavePlantResponse, Status> {
     let key = key(path::SavePlant, &take(&mut request.request_id), &request)?;
     let form = read_form(&core.applied(), &caller, request);
-    let command = form.map(|form| Command::carrying(Extension::SavePlant(form.into())));
+    let command = form.map(|form| Command::SavePlant(form.into()));
     let outcome = core.execute_if(caller, key, command).await?;
     let plant = match &outcome.result {
         Ok(Reply::Plant(plant)) => Some(plant),

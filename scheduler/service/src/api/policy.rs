@@ -3,7 +3,7 @@
 use crate::wire::registry;
 use millpool_alliance::fulfilment::{PolicyChange, PolicyExtension};
 use millpool_alliance::registry::Policy;
-use millpool_alliance::{Command, Feature, State};
+use millpool_alliance::{Command, State};
 use millpool_proto::v1;
 
 /// A policy as the API shows it.
@@ -38,20 +38,14 @@ pub(super) fn command(
 ) -> Command {
     match extension == state.policy_extension() {
         true => Command::PutPolicy { policy, expected_revision },
-        false => Command::of_policy_change(PolicyChange { policy, extension, expected_revision }),
+        false => Command::PolicyChange(PolicyChange { policy, extension, expected_revision }.into()),
     }
 }
 
-/// The extension of the recommended preset, as far as the cluster's format can store it.
-fn recommended(state: &State) -> PolicyExtension {
-    if state.has(Feature::FairOutcomes) { PolicyExtension::recommended() } else { state.policy_extension() }
-}
-
 /// The command that stores a policy of the recommended preset.
-#[doc(hidden)]
 pub fn preset_command(state: &State, policy: Policy) -> Command {
     let revision = policy.revision;
-    command(state, policy, recommended(state), revision)
+    command(state, policy, PolicyExtension::recommended(), revision)
 }
 
 /// The commercial rules that are proposed to a new alliance. The VAT is China's rate for processing services.

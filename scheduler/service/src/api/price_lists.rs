@@ -3,7 +3,6 @@
 use super::status::refused;
 use super::{Core, key, path};
 use crate::wire::{Mapped, required};
-use millpool_alliance::documents::Extension;
 use millpool_alliance::registry::{Plant, Role};
 use millpool_alliance::supplies::{PlantPrices, PriceList, SupplyRate};
 use millpool_alliance::{Caller, Command, PlantId, Refusal, State};
@@ -55,7 +54,7 @@ pub(super) async fn put(
     let plant = PlantId::parse(&request.plant_id).map_err(|r| refused(&r))?;
     let prices = PlantPrices { plant: plant.clone(), list };
     let plausible = if request.confirmed { Ok(()) } else { core.applied().question_prices(&caller, &prices) };
-    let command = plausible.map(|()| Command::carrying(Extension::PutPrices(prices.into())));
+    let command = plausible.map(|()| Command::PutPrices(prices.into()));
     let outcome = core.execute_if(caller, key, command).await?;
     Ok(v1::PutPriceListResponse {
         header: Some(core.header(outcome.revision)),

@@ -92,7 +92,7 @@ impl Quota {
     }
 
     /// Waits for room, and for none that another of his streams can have meanwhile.
-    pub async fn wait_for_room(&self, bytes: usize) -> Room {
+    pub(crate) async fn wait_for_room(&self, bytes: usize) -> Room {
         loop {
             match self.room(bytes) {
                 Ok(room) => return room,

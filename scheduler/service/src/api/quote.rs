@@ -10,7 +10,7 @@ use crate::planner::{Failure, Offers, PlacementOption, notes};
 use crate::replica::Replica;
 use crate::wire::{Mapped as _, booking as wire};
 use millpool_alliance::window::LATEST;
-use millpool_alliance::{Caller, Feature, MachineId, Order, Reason, State, Terms};
+use millpool_alliance::{Caller, MachineId, Order, Reason, State, Terms};
 use millpool_proto::v1;
 use std::sync::Arc;
 use tonic::{Code, Status};
@@ -54,7 +54,7 @@ async fn quote_unconfirmed(
     if is_long(&order) || core.consensus.with_view(|view| view.state.0.has_overtime()) {
         return quote_applied(core, caller, &order, &automatic).await;
     }
-    let quoted = core.planner.plain_offers(caller.clone(), order.clone()).await;
+    let quoted = core.planner.quote(caller.clone(), order.clone()).await;
     let consensus = core.consensus.clone();
     let quoted = improved(core, caller.clone(), &order, &automatic, quoted, move || consensus.state()).await;
     core.consensus.with_view(|view| quote_answer(core, &caller, &view.state.0, view.revision, &order, quoted))
@@ -191,7 +191,7 @@ pub(super) fn option(state: &State, now: i64, order: &Order, option: &PlacementO
         let lot = order.lot_of(c.sub_lots.get(index).copied().unwrap_or(order.quantity));
         state.supplies_on(&lot, seats.iter().map(|(machine, _)| machine))
     });
-    let supplies = order.supplies().any().then(|| {
+    let supplies = order.supplies.any().then(|| {
         let listed = wire::supply_amounts(lots);
         v1::SupplyAmounts {
             delivery_fen: (listed.delivery_fen - option.delivery_saving_fen).max(0),
@@ -236,8 +236,7 @@ pub(super) fn option(state: &State, now: i64, order: &Order, option: &PlacementO
             .map(bookable_until)
             .chain(claims.iter().filter_map(|claim| Some(state.overtime_for(claim)?.firm_at())))
             .fold(now + state.policy().quote_valid_s, i64::min),
-        // An older leader would drop them, and take a retried booking for another request.
-        commercial_terms: state.has(Feature::Ledger).then(|| state.policy().commercial.terms.wire()),
+        commercial_terms: Some(state.policy().commercial.terms.wire()),
         flexible_promised_by_s: match state.service_level_bp() {
             Some(_) => order.due.min(order.deadline.unwrap_or(LATEST)).max(*promised_by_s),
             None => state.promise_for(order, &Terms::default(), forecast),

@@ -92,7 +92,7 @@ impl Core {
         let begun = Instant::now();
         let mut in_doubt = false;
         loop {
-            let core = Core { planner: self.planner.doubting(was_tried || in_doubt), ..self.clone() };
+            let core = Core { planner: self.planner.with_doubt(was_tried || in_doubt), ..self.clone() };
             let answer = core.led_once(path, admitted, call).await;
             match &answer {
                 // Look again who leads.
@@ -136,13 +136,11 @@ impl Core {
         path: &'static str,
         request: ForwardRequest,
     ) -> Result<ForwardResponse, Status> {
-        self.refuse_newer_order(path, &request.request).await?;
-
         // Only a request that is safe to repeat is abandoned when the leader changes.
         let succeeded = async {
             match WITHOUT_ID.contains(&path) {
                 true => std::future::pending().await,
-                false => self.consensus.succeeded(leader).await,
+                false => self.consensus.wait_for_new_leader(leader).await,
             }
             // A leader that has handed over still responds to what it has done.
             tokio::time::sleep(LAST_ANSWERS).await;
@@ -241,8 +239,13 @@ fn leaderless(status: &Status) -> bool {
 }
 
 /// With these a request is turned away before anybody looks whether it was done before.
-const UNSEEN: [&str; 4] =
-    [reasons::STORAGE_UNAVAILABLE, reasons::OVERLOADED, reasons::STOPPING, reasons::UNAUTHENTICATED];
+const UNSEEN: [&str; 5] = [
+    reasons::STORAGE_UNAVAILABLE,
+    reasons::OVERLOADED,
+    reasons::STOPPING,
+    reasons::UPGRADING,
+    reasons::UNAUTHENTICATED,
+];
 
 /// An answer in the light of an earlier attempt: where nothing was done now, and nobody has looked whether it was done
 /// before, a request that was in doubt still is.
@@ -276,6 +279,7 @@ pub(super) fn observe(path: &'static str, begun: Instant, code: Code) {
 mod tests {
     use super::*;
     use millpool_alliance::Refusal;
+    use millpool_messages::Message;
 
     #[test]
     fn what_was_in_doubt_stays_in_doubt_until_somebody_has_looked() {
@@ -283,7 +287,9 @@ mod tests {
             let status = as_known::<()>(in_doubt, Err(status::failure(failure))).unwrap_err();
             reason(&status).unwrap()
         };
-        for failure in [Failure::NotLeader { leader: None }, Failure::Overloaded, Failure::Stopped] {
+        for failure in
+            [Failure::NotLeader { leader: None }, Failure::Overloaded, Failure::Stopped, Failure::Upgrading]
+        {
             assert_eq!(told(true, failure.clone()), reasons::OUTCOME_UNKNOWN, "{failure}");
             assert_ne!(told(false, failure.clone()), reasons::OUTCOME_UNKNOWN, "{failure}");
         }
@@ -294,7 +300,7 @@ mod tests {
             (reasons::OUTCOME_UNKNOWN, reasons::UNAUTHENTICATED)
         );
         // A refusal has been looked into: the planner knows what was done under the request's id.
-        let refused = Failure::Refused(Refusal::because(Reason::NoCapacity, "nothing fits"));
+        let refused = Failure::Refused(Refusal::new(Reason::NoCapacity, Message::verbatim("nothing fits")));
         assert_eq!(told(true, refused), Reason::NoCapacity.code());
     }
 }

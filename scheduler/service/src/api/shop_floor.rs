@@ -131,7 +131,8 @@ pub(super) async fn report_work(
     let mut event = read_report(body).map_err(|r| refused(&r))?;
     core.consensus.with_view(|view| model_energy(&view.state.0, &mut event));
     let lot = event.what.booking().unwrap_or(BookingId::numbered(0));
-    let command = if super::legacy::is_dated(&request) {
+    let is_dated = request.at_s != 0 || request.started_at_s != 0 || request.confirmed;
+    let command = if is_dated {
         let event = Event { at: request.at_s, ..event };
         Command::Fulfil(Box::new(Fulfil::Report(DatedReport {
             event,

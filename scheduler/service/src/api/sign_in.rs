@@ -10,7 +10,7 @@ use crate::wire::{Mapped, people as wire, registry, required};
 use millpool_alliance::ledger::{Account, Actor};
 use millpool_alliance::people::{AccessChange, Credential, Person, Profile, SecondStep, login};
 use millpool_alliance::registry::Role;
-use millpool_alliance::{Caller, Command, Feature, Reason, State};
+use millpool_alliance::{Caller, Command, Reason, State};
 use millpool_locales::{Locale, Translator};
 use millpool_messages::{Message, msg};
 use millpool_proto::{state::v1 as stored, v1, web::v1 as web};
@@ -32,16 +32,7 @@ pub struct NewSession {
     pub token: String,
 }
 
-/// Who an OpenID Connect provider says a person is.
-pub struct VerifiedIdentity {
-    /// An email address that the provider has verified.
-    pub email: String,
-    /// The issuer and its subject.
-    pub subject: String,
-}
-
 /// An email with a link that sets a new password.
-#[non_exhaustive]
 pub struct ResetMail {
     /// The address.
     pub to: String,
@@ -203,15 +194,6 @@ impl Core {
             admitted(state, person)
         })
         .await
-    }
-
-    /// Opens a session for the person whose login is the verified email address.
-    pub async fn sign_in_verified(
-        &self,
-        identity: &VerifiedIdentity,
-        lifetime: Duration,
-    ) -> Result<NewSession, Status> {
-        self.sign_in_subject(&identity.subject, std::slice::from_ref(&identity.email), lifetime).await
     }
 
     /// Opens a session for the person who is bound to an OpenID Connect subject. Failing that, it binds the person who has one of
@@ -402,9 +384,7 @@ impl Core {
 
     async fn store(&self, person: &Person, profile: Option<Profile>) -> Result<(), Status> {
         self.linearize().await?;
-        self.applied().require(Feature::People, "signing in").map_err(|r| refused(&r))?;
         if profile.is_some() {
-            self.applied().require(Feature::CompanyAccess, "two-step sign-in").map_err(|r| refused(&r))?;
             let put = stored::PutProfile { person: Some(wire::stored(person)), profile: profile.wire() };
             return self.on_leader(STORE_PROFILE, &operator(), put, boxed!(store_profile)).await;
         }

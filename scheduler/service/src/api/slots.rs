@@ -6,7 +6,6 @@ use super::status::{failure, refused};
 use super::{Core, key, path};
 use crate::planner::Work;
 use crate::wire::{Mapped, booking as wire, required};
-use millpool_alliance::documents::Extension;
 use millpool_alliance::fulfilment::slot::ExtendSlot;
 use millpool_alliance::fulfilment::{FreeSlots, Fulfil, HourlyMachine, SlotRequest, SlotSearch};
 use millpool_alliance::{Booking, BookingId, Caller, Command, Entry, Reason, Refusal, State};
@@ -103,9 +102,7 @@ pub(super) async fn extend(
     let extension = ExtendSlot { booking, extra_s: request.extra_s, price_max_fen: request.price_max_fen };
     let (revision, lots, response) = match key {
         Some(key) => {
-            let outcome = core
-                .execute(caller.clone(), key, Command::carrying(Extension::ExtendSlot(extension)))
-                .await?;
+            let outcome = core.execute(caller.clone(), key, Command::ExtendSlot(extension)).await?;
             let lots = outcome.result.as_ref().map_or(&[][..], |reply| reply.lots());
             (outcome.revision, lots.to_vec(), v1::ExtendSlotResponse::default())
         }
@@ -141,7 +138,7 @@ fn preview(
     let price_fen = |state: &State| state.bookings().get(&id).map_or(0, |lot| lot.promise.price.total_fen());
     let was_fen = price_fen(&state);
     if extension.extra_s != 0 {
-        let command = Command::carrying(Extension::ExtendSlot(extension));
+        let command = Command::ExtendSlot(extension);
         state.attempt(state.revision() + 1, &Entry { at: state.now(), caller, request: None, command })?;
     }
     let added_fen = price_fen(&state) - was_fen;

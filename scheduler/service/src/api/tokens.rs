@@ -27,7 +27,7 @@ pub(super) struct Token {
 
 impl Token {
     fn id(&self) -> String {
-        self.sha256[..8].iter().map(|byte| format!("{byte:02x}")).collect()
+        hex::encode(&self.sha256[..8])
     }
 
     pub(super) fn shown(&self, state: &State) -> v1::AccessToken {

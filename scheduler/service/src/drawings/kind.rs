@@ -3,6 +3,9 @@
 /// How many bytes [`media_type`] needs.
 pub(super) const HEAD_BYTES: usize = 4096;
 
+const IMAGE_TYPES: [&str; 6] =
+    ["image/png", "image/jpeg", "image/gif", "image/webp", "image/bmp", "image/tiff"];
+
 /// The media type that a file's name and content agree on, if it is a drawing's. Any image may have any image ending, because
 /// phones and chat programs rename them freely.
 pub fn media_type(name: &str, head: &[u8]) -> Option<&'static str> {
@@ -23,15 +26,7 @@ pub fn media_type(name: &str, head: &[u8]) -> Option<&'static str> {
         "pdf" => has(b"%PDF-").then_some("application/pdf"),
         "step" | "stp" => has(b"ISO-10303-21").then_some("model/step"),
         "dxf" => (has(b"SECTION") || has(b"AutoCAD Binary DXF")).then_some("image/vnd.dxf"),
-        _ => match head {
-            [0x89, b'P', b'N', b'G', ..] => Some("image/png"),
-            [0xff, 0xd8, 0xff, ..] => Some("image/jpeg"),
-            [b'G', b'I', b'F', b'8', ..] => Some("image/gif"),
-            [b'R', b'I', b'F', b'F', _, _, _, _, b'W', b'E', b'B', b'P', ..] => Some("image/webp"),
-            [b'B', b'M', ..] => Some("image/bmp"),
-            [b'I', b'I', 42, 0, ..] | [b'M', b'M', 0, 42, ..] => Some("image/tiff"),
-            _ => None,
-        },
+        _ => infer::get(head).map(|kind| kind.mime_type()).filter(|found| IMAGE_TYPES.contains(found)),
     }
 }
 

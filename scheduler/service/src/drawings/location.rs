@@ -9,6 +9,7 @@ use object_store::{ClientOptions, ObjectStore, RetryConfig};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
+use url::Url;
 
 /// Where drawings are kept.
 #[derive(Clone)]
@@ -54,8 +55,9 @@ impl Location {
             }
             Location::S3(bucket) => {
                 millpool_tls::install_provider();
-                let host = bucket.endpoint.split_once("://").map_or("", |(_, host)| host);
-                let options = ClientOptions::new().with_allow_http(bucket.endpoint.starts_with("http://"));
+                let endpoint = Url::parse(&bucket.endpoint)?;
+                let host = endpoint.host_str().unwrap_or_default();
+                let options = ClientOptions::new().with_allow_http(endpoint.scheme() == "http");
                 let store = AmazonS3Builder::new()
                     .with_client_options(options)
                     .with_http_connector(Connector)

@@ -6,7 +6,6 @@ mod content;
 mod failure;
 mod kind;
 mod location;
-#[doc(hidden)]
 pub mod mirror;
 mod transport;
 mod writer;
@@ -83,20 +82,17 @@ impl DrawingStore {
     }
 
     /// The same store, with copies on the other nodes.
-    #[doc(hidden)]
     pub fn mirrored(self, mirror: Option<Mirror>) -> Self {
         DrawingStore { mirror, ..self }
     }
 
     /// Why the last write failed, if that was recent and none has succeeded since.
-    #[doc(hidden)]
     pub fn last_failure(&self) -> Option<String> {
         let failure = self.failure.lock().unwrap_or_else(PoisonError::into_inner).clone();
         failure.filter(|(_, at)| at.elapsed() < FAILURE_SHOWN).map(|(cause, _)| cause)
     }
 
     /// Records the outcome of a write, such as a health check's.
-    #[doc(hidden)]
     pub fn record_write(&self, failure: Option<String>) {
         *self.failure.lock().unwrap_or_else(PoisonError::into_inner) =
             failure.map(|cause| (cause, Instant::now()));
@@ -105,8 +101,8 @@ impl DrawingStore {
     /// How many drawings would be lost with this node.
     pub(crate) async fn only_on(&self, node: u64) -> io::Result<usize> {
         match &self.mirror {
-            Some(mirror) if mirror.is_supported() => mirror.only_on(node).await,
-            _ => Ok(0),
+            Some(mirror) => mirror.only_on(node).await,
+            None => Ok(0),
         }
     }
 
@@ -234,7 +230,7 @@ impl DrawingStore {
     ) -> Result<(), Status> {
         let (key, mirror) = (key(owner, drawing), self.mirror.as_ref());
         let written = async {
-            mirror.map_or(Ok(()), |mirror| mirror.check_space_if_active(drawing.bytes))?;
+            mirror.map_or(Ok(()), |mirror| mirror.check_space_if_copied(drawing.bytes))?;
             write_object(&self.store, &key, parts).await
         };
         let written = written.await;

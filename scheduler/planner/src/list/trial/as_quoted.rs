@@ -106,7 +106,7 @@ impl Trial<'_> {
     }
 
     fn delivering_plant(&self, planned: &Planned) -> Option<&PlantId> {
-        let (machine, _) = planned.option.seats.last().filter(|_| planned.item.order.supplies().delivery)?;
+        let (machine, _) = planned.option.seats.last().filter(|_| planned.item.order.supplies.delivery)?;
         Some(&self.state.stations().get(machine)?.machine.plant)
     }
 }

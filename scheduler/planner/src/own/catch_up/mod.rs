@@ -128,26 +128,28 @@ fn choose(
 
     let extra = |shift: &Shift| {
         let window = shift.time.window;
-        solver::ExtraShift::new(
-            shift.machine,
-            problem.tick(window.start),
-            problem.tick(window.end),
-            shift.fen,
-        )
+        solver::ExtraShift {
+            machine: shift.machine,
+            from: problem.tick(window.start),
+            until: problem.tick(window.end),
+            cost: shift.fen,
+        }
     };
     let subcontract = |quote: &Quote| {
         let number = quote.buyable.number;
         let wait_s = own.numbered(number).map_or(0, |of| of.final_wait_s());
         let arrives = problem.tick(quote.option.promised_by + i64::from(quote.buyable.delivery_s) - wait_s);
-        solver::Subcontract::new(
-            problem.jobs_of(number),
-            arrives.clamp(0, problem.problem.instance.horizon),
-            quote.option.price_fen(),
-        )
+        solver::Subcontract {
+            jobs: problem.jobs_of(number),
+            arrives: arrives.clamp(0, problem.problem.instance.horizon),
+            cost: quote.option.price_fen(),
+        }
     };
 
-    let remedies =
-        solver::Remedies::new(shifts.iter().map(extra).collect(), quotes.iter().map(subcontract).collect());
+    let remedies = solver::Remedies {
+        shifts: shifts.iter().map(extra).collect(),
+        subcontracts: quotes.iter().map(subcontract).collect(),
+    };
     let options = search.options(problem.incumbent.clone(), (0, 85));
     search.checked(solver::catch_up(&problem.problem, &remedies, &options))
 }

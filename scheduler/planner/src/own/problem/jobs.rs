@@ -302,7 +302,7 @@ impl<'a> Builder<'a> {
     /// The route already links the operations of one job.
     fn link(&mut self, waits: &Waits, to: Operation) {
         let others = waits.iter().filter(|(from, _)| from.0 != to.0);
-        self.model.problem.links.extend(others.map(|(from, lag)| Link::new(*from, to, *lag)));
+        self.model.problem.links.extend(others.map(|(from, lag)| Link { from: *from, to, lag: *lag }));
     }
 
     fn add_overlap(&mut self, run: &Run<'_>, (job, op): Operation, lead_before: Tick) {

@@ -20,7 +20,7 @@ fn a_booking_moves_own_work_up_to_its_reserve() {
         [released(4, job("A", 99, &[("m1", 2)])), after("A", 0, job("B", 11, &[("bench", 1)]))],
     );
     let refusal = alliance.try_book(milling(4), &[("m1", hour(4))]).unwrap_err();
-    assert_eq!(refusal.message, "the machine is taken");
+    assert_eq!(refusal.message.english(), "the machine is taken");
     let booking = alliance.book(milling(3), &[("m1", hour(4))]);
     assert_eq!(minutes(&alliance, "B", 0), (540, 600));
     let load = alliance.state.machine_load(alliance.station("m1"), Window::new(EIGHT, hour(24)));
@@ -70,7 +70,7 @@ fn beyond_its_promise_the_member_must_take_the_time_back() {
     assert!(add(&mut alliance, [job("A", 6, &[("m1", 6)])]).take_back_would_help);
     assert_eq!(view(&alliance, "A").status, OwnStatus::Late);
     let edit = drafted(&alliance, OwnChange::default(), true).unwrap().edit;
-    assert!(alliance.try_do(operator(), Command::of_own_edit(edit.clone())).is_err());
+    assert!(alliance.try_do(operator(), Command::OwnEdit(edit.clone().into())).is_err());
     commit(&mut alliance, edit).unwrap();
     assert_eq!(view(&alliance, "A").status, OwnStatus::OnTime);
     assert_eq!(
@@ -89,7 +89,7 @@ fn a_breakdown_delays_own_work_until_it_is_repaired() {
         (minutes(&alliance, "A", 0), own(&alliance).plan.disturbed_revision),
         ((600, 720), alliance.revision)
     );
-    alliance.ok(operator(), Command::of_own_edit(repair(&alliance.state, &ya(), EFFORT).unwrap()));
+    alliance.ok(operator(), Command::OwnEdit(repair(&alliance.state, &ya(), EFFORT).unwrap().into()));
     assert_eq!(minutes(&alliance, "A", 0), (0, 120));
 }
 
@@ -106,7 +106,7 @@ fn a_repair_is_dropped_if_it_no_longer_helps() {
     assert!(confirm_repair(View::of(&alliance.state), edit.clone(), EFFORT).is_err());
 
     // The state machine would accept it, and the order would be ten hours later.
-    alliance.ok(operator(), Command::of_own_edit(edit));
+    alliance.ok(operator(), Command::OwnEdit(edit.into()));
     assert_eq!(minutes(&alliance, "A", 0), (1200, 1320));
 }
 

@@ -117,7 +117,7 @@ fn drafted(alliance: &Alliance, change: OwnChange, take_back: bool) -> Result<Dr
 fn commit(alliance: &mut Alliance, edit: Edit) -> Result<(), Refusal> {
     edit.into_parts()
         .into_iter()
-        .try_for_each(|part| alliance.try_do(owner(), Command::of_own_edit(part)).map(drop))
+        .try_for_each(|part| alliance.try_do(owner(), Command::OwnEdit(part.into())).map(drop))
 }
 
 fn apply(alliance: &mut Alliance, change: OwnChange) -> Result<Draft, Refusal> {

@@ -175,7 +175,7 @@ fn a_member_is_told_of_an_order_that_is_late_after_the_leaders_replan() {
     assert!(!view(&alliance, "A").outlook.is_known_late);
 
     alliance.now = hour(4);
-    alliance.ok(operator(), Command::of_own_edit(replan));
+    alliance.ok(operator(), Command::OwnEdit(replan.into()));
 
     assert_eq!(minutes(&alliance, "A", 0), (240, 360));
     assert!(view(&alliance, "A").outlook.is_known_late);
@@ -189,7 +189,7 @@ fn the_upgrade_tells_a_member_of_an_order_that_a_replan_made_late() {
     let replan = alliance.state.own_edit(&ya(), OwnChange::default()).unwrap();
 
     alliance.now = hour(4);
-    alliance.ok(operator(), Command::of_own_edit(replan));
+    alliance.ok(operator(), Command::OwnEdit(replan.into()));
     assert!(!view(&alliance, "A").outlook.is_known_late);
 
     alliance.ok(operator(), Command::RaiseFormat { to: Format::V19 });

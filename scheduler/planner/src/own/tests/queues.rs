@@ -20,7 +20,7 @@ fn floor() -> Alliance {
         policy,
         extension: PolicyExtension::recommended(),
     };
-    alliance.ok(operator(), Command::of_policy_change(change));
+    alliance.ok(operator(), Command::PolicyChange(change.into()));
     alliance
 }
 
@@ -379,7 +379,7 @@ fn overdue_work_is_expected_from_now_on_and_has_one_reason() {
     let pool = Pool::build(&alliance.state, alliance.now);
     let why = explain(&alliance.state, &pool, &Question::Booking(overdue)).unwrap();
     assert_eq!((why.reasons.len(), why.relaxations.len()), (1, 0));
-    assert!(why.reasons[0].contains("no plant has reported its start"));
+    assert!(why.reasons[0].english().contains("no plant has reported its start"));
 }
 
 #[test]
@@ -396,8 +396,8 @@ fn a_later_machine_that_is_down_does_not_make_overdue_work_early() {
     let pool = Pool::build(&alliance.state, alliance.now);
     let why = explain(&alliance.state, &pool, &Question::Booking(overdue)).unwrap();
 
-    assert!(why.reasons[0].contains("no plant has reported its start"));
-    assert!(why.reasons.iter().all(|reason| !reason.contains("before its promise")));
+    assert!(why.reasons[0].english().contains("no plant has reported its start"));
+    assert!(why.reasons.iter().all(|reason| !reason.english().contains("before its promise")));
 }
 
 #[test]

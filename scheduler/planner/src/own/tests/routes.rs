@@ -118,7 +118,7 @@ fn bad_input_names_the_orders_and_changes_nothing() {
         change.machines.push(always("new"));
         let edit = alliance.state.own_edit(&ya(), change).unwrap();
         let refusal = commit(&mut alliance, edit).unwrap_err();
-        assert!(refusal.message.contains(words), "{refusal}");
+        assert!(refusal.message.english().contains(words), "{refusal}");
         assert_eq!(alliance.state.hash(), hash);
     }
 }
@@ -129,7 +129,8 @@ fn a_large_edit_takes_effect_with_its_last_part() {
     let orders =
         (0..400).map(|k| OwnOrder { note: "x".repeat(900), ..job(&k.to_string(), 999, &[("mill", 1)]) });
     let edit = alliance.state.own_edit(&ya(), adding(orders)).unwrap();
-    let parts: Vec<_> = edit.clone().into_parts().into_iter().map(Command::of_own_edit).collect();
+    let parts: Vec<_> =
+        edit.clone().into_parts().into_iter().map(|part| Command::OwnEdit(part.into())).collect();
     assert!(parts.len() > 2);
     assert_eq!(alliance.refused(operator(), parts[0].clone()).reason, Reason::UnknownId);
     alliance.ok(owner(), parts[0].clone());

@@ -2,7 +2,6 @@
 
 use super::*;
 use millpool_alliance::command::Happening;
-use millpool_alliance::documents::Extension;
 use millpool_alliance::fulfilment::slot::ExtendSlot;
 use millpool_alliance::fulfilment::{Fulfil, HourlyMachine, Rules, SlotRequest};
 use millpool_alliance::registry::Policy;
@@ -26,8 +25,7 @@ fn an_extension_takes_no_time_from_pinned_own_work() {
     add(&mut alliance, [job("a", 48, &[("m1", 1)])]);
     apply(&mut alliance, pinning("a", 0, "m1", hour(5))).unwrap();
     let mut extend = |extra_s| {
-        let command =
-            Command::carrying(Extension::ExtendSlot(ExtendSlot { booking, extra_s, price_max_fen: 0 }));
+        let command = Command::ExtendSlot(ExtendSlot { booking, extra_s, price_max_fen: 0 });
         alliance.try_do(buyer("bo"), command).map(drop).map_err(|refusal| refusal.reason)
     };
     assert_eq!([2 * HOUR, HOUR].map(&mut extend), [Err(Reason::NoCapacity), Ok(())]);

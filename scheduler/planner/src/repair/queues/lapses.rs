@@ -13,7 +13,6 @@ const OFFER_S: i64 = 1800;
 
 /// The operations whose offer has lapsed. Only the leader remembers them, so the next leader may
 /// offer each once more.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default)]
 pub struct LapsedOffers(BTreeMap<(BookingId, usize), Lapse>);
 

@@ -1,28 +1,64 @@
-//! Raises the storage format before a leader serves its first request.
+//! What a leader does while the state has an older format than its own.
 //!
-//! [`crate::upgrade`] raises it in the background, a moment after the election. Without this step, a client of a new or freshly
-//! upgraded cluster would be refused the newest features during that moment.
+//! It plans by one set of rules, those of its own format. So until it has raised the format it plans nothing, and logs only the
+//! facts that cannot wait. Other writers are told to retry.
 
 use super::Planner;
+use crate::failure::Failure;
+use crate::requests::request::{Intent, Write};
 use crate::requests::upgrade::supported_above;
+use millpool_alliance::fulfilment::Fulfil;
 use millpool_alliance::ledger::{Billing, Key};
-use millpool_alliance::{Command, Entry, Feature, State};
+use millpool_alliance::people::AccessChange;
+use millpool_alliance::{Command, Entry, Format, State};
 use std::time::Duration;
 
 /// How long the first request of a term waits for the members' answers.
 const MEMBERS_DEADLINE: Duration = Duration::from_secs(1);
 
 impl Planner {
-    /// Gives the audit log its secret, as soon as the format has one.
+    /// Whether the applied state has an older format than this node's.
+    pub(super) fn is_upgrading(&self) -> bool {
+        self.consensus.with_view(|view| view.state.0.format() < view.state.1)
+    }
+
+    /// Fails until the format is raised. It waits for a raise that is in flight.
+    pub(super) async fn check_upgraded(&mut self) -> Result<(), Failure> {
+        if !self.is_upgrading() {
+            return Ok(());
+        }
+
+        if self.speculative().await?.state.format() > self.applied_format() {
+            self.drained().await?;
+        }
+        if self.is_upgrading() { Err(Failure::Upgrading) } else { Ok(()) }
+    }
+
+    /// The same for a write, unless it is one that cannot wait.
+    pub(super) async fn check_format_takes(&mut self, write: &Write) -> Result<(), Failure> {
+        if let Intent::Do(command) = &write.intent
+            && cannot_wait(command, write.request.is_some(), self.applied_format())
+        {
+            return Ok(());
+        }
+        self.check_upgraded().await
+    }
+
+    fn applied_format(&self) -> Format {
+        self.consensus.with_view(|view| view.state.0.format())
+    }
+
+    /// Gives the audit log its secret, if it has none.
     pub(super) async fn set_ledger_key(&mut self) {
-        let lacks_key = |state: &State| state.has(Feature::Ledger) && state.ledger().head().key.is_none();
+        let lacks_key = |state: &State| state.ledger().head().key.is_none();
         let is_due = match &self.speculative {
             Some(speculative) => lacks_key(&speculative.state),
             None => self.consensus.with_view(|view| lacks_key(&view.state.0)),
         };
-        if !is_due {
+        if !is_due || self.check_upgraded().await.is_err() {
             return;
         }
+
         let command = match crate::consensus::fresh_secret() {
             Ok(secret) => Command::Billing(Box::new(Billing::SetKey(Key(secret)))),
             Err(error) => return tracing::error!(%error, "no randomness for the audit log's key"),
@@ -33,23 +69,127 @@ impl Planner {
             .await;
     }
 
-    /// Tries once per term, so that an unreachable or older member delays only one request.
+    /// Raises the format before the first request of a term, which may come sooner than [`crate::upgrade`] looks. It tries only
+    /// once, so that an unreachable member delays only one request.
     pub(super) async fn raise_format_first(&mut self) {
         let leadership = self.consensus.leadership();
         if !leadership.is_ready || self.format_checked_in.replace(leadership.term) == Some(leadership.term) {
             return;
         }
-        let (from, newest) = self.consensus.with_view(|view| (view.state.0.format(), view.state.1));
-        if from >= newest {
+        if !self.is_upgrading() {
             return;
         }
+
+        let from = self.applied_format();
         let supported = tokio::time::timeout(MEMBERS_DEADLINE, supported_above(&self.consensus, from)).await;
-        let Ok(Some(to)) = supported else { return };
+        let Ok(Ok(Some(to))) = supported else { return };
+
         let (at, caller) = (self.clock.now_s(), crate::operator());
-        // Later entries follow this one in the log, so nothing waits for its commit.
         match self.commit(Entry { at, caller, request: None, command: Command::RaiseFormat { to } }).await {
             Ok(_) => tracing::info!("every coordinator supports format {to}; the cluster now writes it"),
             Err(failure) => tracing::warn!(%failure, "the format stays {from}"),
+        }
+    }
+}
+
+/// Whether a leader logs a command in an older `format`. The previous release must be able to read all of these.
+fn cannot_wait(command: &Command, has_request_id: bool, format: Format) -> bool {
+    match command {
+        Command::RaiseFormat { .. } | Command::Tick | Command::NoteSilence { .. } => true,
+        _ if format < Format::PREVIOUS => false,
+        Command::AttachAgent { .. } | Command::Report { .. } | Command::ReportManually { .. } => true,
+        Command::Fulfil(fulfil) => matches!(**fulfil, Fulfil::Report(_)),
+        // People must sign in to report, or to see the cluster's status. An administrator's changes have request ids.
+        Command::PutPerson(_) => !has_request_id,
+        Command::Access(change) => matches!(**change, AccessChange::PutPerson(..)) && !has_request_id,
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use millpool_alliance::command::{Event, Happening};
+    use millpool_alliance::fulfilment::{Act, Action, DatedReport};
+    use millpool_alliance::people::{Person, Profile};
+    use millpool_alliance::registry::Role;
+    use millpool_alliance::sample::{machine_id, started};
+    use millpool_alliance::{BookingId, PlanKind, PlantId};
+
+    fn booking() -> BookingId {
+        BookingId::numbered(1)
+    }
+
+    fn start() -> Happening {
+        started(&booking(), 0)
+    }
+
+    fn reports() -> Vec<Command> {
+        let plant = || PlantId::trusted("north");
+        let event = Event { seq: 1, at: 0, machine: machine_id("m1"), what: start() };
+        let dated = DatedReport { event: event.clone(), started_at: 0, is_confirmed: false };
+
+        vec![
+            Command::AttachAgent { plant: plant(), agent: "agent".into(), outbox: "outbox".into() },
+            Command::Report {
+                plant: plant(),
+                outbox: "outbox".into(),
+                events: vec![event],
+                sources: Vec::new(),
+            },
+            Command::ReportManually { machine: machine_id("m1"), what: start() },
+            Command::Fulfil(Box::new(Fulfil::Report(dated))),
+        ]
+    }
+
+    #[test]
+    fn reports_are_taken_in_the_previous_format_and_in_no_older_one() {
+        for report in reports() {
+            assert!(cannot_wait(&report, true, Format::PREVIOUS), "{report:?}");
+            assert!(!cannot_wait(&report, true, Format::OLDEST), "{report:?}");
+        }
+    }
+
+    #[test]
+    fn time_passes_and_the_format_rises_in_any_format() {
+        let silence = Command::NoteSilence { plant: PlantId::trusted("north"), since: Some(1) };
+
+        for command in [Command::Tick, silence, Command::RaiseFormat { to: Format::NEWEST }] {
+            for format in [Format::default(), Format::OLDEST, Format::PREVIOUS] {
+                assert!(cannot_wait(&command, false, format), "{command:?} in {format}");
+            }
+        }
+    }
+
+    #[test]
+    fn people_sign_in_but_administrators_wait() {
+        let person = Box::new(Person::new("ada".into(), "Ada".into(), Role::Operator, 0));
+        let with_profile = AccessChange::PutPerson(person.clone(), Profile::default());
+
+        for command in [Command::PutPerson(person), Command::Access(Box::new(with_profile))] {
+            assert!(cannot_wait(&command, false, Format::PREVIOUS));
+            assert!(!cannot_wait(&command, true, Format::PREVIOUS));
+        }
+    }
+
+    #[test]
+    fn plans_and_agreements_wait() {
+        let repair = Command::CommitPlan {
+            kind: PlanKind::Repair,
+            base_revision: 1,
+            moves: Vec::new(),
+            figures: Default::default(),
+        };
+        let commands = [
+            repair,
+            Command::Confirm { booking: booking() },
+            Command::Cancel { booking: booking(), reason: String::new() },
+            Command::act(Act::new(booking(), Action::OpenDrawing, 1)),
+            Command::RemovePerson("ada".into()),
+        ];
+
+        for command in commands {
+            assert!(!cannot_wait(&command, false, Format::PREVIOUS), "{command:?}");
         }
     }
 }

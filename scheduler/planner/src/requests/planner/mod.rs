@@ -139,6 +139,11 @@ impl Planner {
             Some(task) => self.serve(task).await,
             None => self.housekeep().await,
         }
+
+        // The speculative state remembers what is to be repaired after the raise.
+        if self.is_upgrading() {
+            return;
+        }
         if self.speculative.as_ref().is_some_and(|speculative| speculative.needs_repair) {
             self.repair().await;
         }
@@ -153,10 +158,7 @@ impl Planner {
                 let _ = answer.send(self.quote(&order).await);
             }
             Task::Write(write) => self.write(*write).await,
-            Task::State(_, answer) => {
-                let state = self.speculative().await.map(|speculative| speculative.state.clone());
-                let _ = answer.send(state);
-            }
+            Task::State(_, answer) => drop(answer.send(self.state_for_search().await)),
             Task::Improve(improvement, answer) => self.improve(*improvement, answer).await,
         }
     }
@@ -209,7 +211,14 @@ impl Planner {
         tokio::time::timeout(DRAIN_DEADLINE, all_decided).await.is_ok()
     }
 
+    async fn state_for_search(&mut self) -> Result<State, Failure> {
+        self.check_upgraded().await?;
+        Ok(self.speculative().await?.state.clone())
+    }
+
     async fn quote(&mut self, order: &Order) -> Result<Offers, Failure> {
+        self.check_upgraded().await?;
+
         let now = super::local_quotes::quoted_at(self.clock);
         let speculative = self.speculative().await?;
         Ok(speculative.quote(order, now)?)
@@ -219,6 +228,10 @@ impl Planner {
         if let Some(first) = self.answered(&write) {
             return self.repeat_response(write, first);
         }
+        if let Err(failure) = self.check_format_takes(&write).await {
+            return drop(write.answer.send(Err(failure)));
+        }
+
         let at = self.clock.now_s();
         let prepared = match &write.intent {
             Intent::Book(_) => self.tick_if_due(State::next_expiry, at).await,
@@ -226,8 +239,9 @@ impl Planner {
                 Command::Confirm { booking } => {
                     self.move_hold_online(&write.entry(at, Command::Confirm { booking })).await
                 }
-                Command::Arrange { .. } => self.tick_if_due(State::next_expiry, at).await,
-                _ if command.plan_change().is_some() => self.tick_if_due(State::next_expiry, at).await,
+                Command::Arrange { .. } | Command::ChangePlan(_) => {
+                    self.tick_if_due(State::next_expiry, at).await
+                }
                 _ => Ok(()),
             },
         };
@@ -429,6 +443,8 @@ impl Planner {
     }
 
     async fn improved(&mut self, improvement: Improvement) -> Result<(Pending, bool), Failure> {
+        self.check_upgraded().await?;
+
         let at = self.clock.now_s();
         self.tick_if_due(State::next_expiry, at).await?;
         let disconnected = self.handle.disconnected.clone();
@@ -484,9 +500,10 @@ impl Planner {
         self.set_ledger_key().await;
         let at = self.clock.now_s();
         let interrupted = self.repair_interrupted;
+        let is_upgrading = self.is_upgrading();
         let Ok(speculative) = self.speculative().await else { return };
         speculative.note_lapsed_starts(at);
-        let waiting = interrupted || speculative.wants_repair_again(at);
+        let waiting = !is_upgrading && (interrupted || speculative.wants_repair_again(at));
         if let Err(failure) = self.tick_if_due(State::next_due, at).await {
             tracing::warn!(%failure, "expiring holds or purging closed bookings failed");
         }

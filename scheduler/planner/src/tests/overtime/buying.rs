@@ -189,8 +189,7 @@ fn an_amendment_keeps_only_a_firm_premium_in_the_price() {
         alliance.tick(time(0, hour));
         let later = Order { release: time(2, 8), due: time(3, 0), ..afternoon() };
         let terms = Terms { price_max_fen: Some(117_000 + fen), ..Terms::default() };
-        let proposal =
-            crate::proposal::amendment(&alliance.state, &buyer("bo"), id, later.into(), &terms).unwrap();
+        let proposal = crate::amendment(&alliance.state, &buyer("bo"), id, later.into(), &terms).unwrap();
         assert_eq!(alliance.state.kept_overtime_fen(&proposal.lots), fen);
         alliance.ok(buyer("bo"), proposal.command);
         assert_eq!(

@@ -56,7 +56,7 @@ pub(super) fn configure(alliance: &mut Alliance, edit: impl FnOnce(&mut Policy, 
     let (mut policy, mut extension) = (alliance.state.policy().clone(), alliance.state.policy_extension());
     edit(&mut policy, &mut extension);
     let change = PolicyChange { expected_revision: policy.revision, policy, extension };
-    alliance.ok(operator(), Command::of_policy_change(change));
+    alliance.ok(operator(), Command::PolicyChange(change.into()));
 }
 
 fn with_service_level(alliance: &mut Alliance) {

@@ -15,7 +15,7 @@ fn enter(alliance: &mut Alliance, due: i64) {
     let change =
         OwnChange { orders: vec![OwnOrder { release: EIGHT, ..order }.into()], ..Default::default() };
     let edit = alliance.state.own_edit(&MemberId::trusted("yb"), change).unwrap();
-    alliance.ok(owner(), Command::of_own_edit(edit));
+    alliance.ok(owner(), Command::OwnEdit(edit.into()));
 }
 
 /// Its completion, and the overtime to staff.

@@ -31,7 +31,7 @@ fn price_fen(alliance: &Alliance, machine: &str) -> i64 {
 
 fn put(alliance: &Alliance, machine: &str, fen_per_hour: i64) -> Command {
     let prices = vec![BidPrice { machine: machine_id(machine), fen_per_hour }];
-    Command::carrying(Extension::PutBidPrices(Arc::new(BidPrices { at: alliance.now, prices })))
+    Command::PutBidPrices(Arc::new(BidPrices { at: alliance.now, prices }))
 }
 
 #[test]
@@ -105,5 +105,5 @@ fn bid_prices_need_format_20() {
     alliance.ok(operator(), command.clone());
 
     alliance.state = State::from_image(image);
-    assert!(alliance.refused(operator(), command).message.contains("needs storage format 20"));
+    assert!(alliance.refused(operator(), command).message.english().contains("needs storage format 20"));
 }

@@ -13,7 +13,6 @@ use super::overtime::{configure, evenings, pool, repair_all, time};
 use crate::orders::{self, BookingRequest};
 use crate::search::{AllowedMoves, PlacementOption};
 use crate::view::View;
-use millpool_alliance::documents::{Document, Extension};
 use millpool_alliance::fulfilment::{Handover, OrderOptions, PolicyExtension, Rules};
 use millpool_alliance::lots::Whole;
 use millpool_alliance::registry::MachineClass::{Lathe, Mill};
@@ -77,7 +76,7 @@ fn list_supplies(alliance: &mut Alliance, plant: &str) {
     let list =
         PriceList { materials: vec![rate("steel")], delivery: Some(rate("town")), ..Default::default() };
     let prices = Arc::new(PlantPrices { plant: PlantId::trusted(plant), list });
-    alliance.ok(operator(), Command::PutDocument(Document::carrying(Extension::PutPrices(prices))));
+    alliance.ok(operator(), Command::PutPrices(prices));
 }
 
 fn hourly(class: MachineClass, family: &str) -> Operation {

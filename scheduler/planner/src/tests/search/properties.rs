@@ -61,7 +61,7 @@ fn busy_pool(dice: &mut Dice) -> Alliance {
     });
     let change = OwnChange { orders: own.collect(), ..Default::default() };
     let edit = alliance.state.own_edit(&MemberId::trusted("ya"), change).unwrap();
-    alliance.ok(Caller { role: Role::Member, id: PrincipalId::trusted("ya") }, Command::of_own_edit(edit));
+    alliance.ok(Caller { role: Role::Member, id: PrincipalId::trusted("ya") }, Command::OwnEdit(edit.into()));
 
     for _ in 0..12 {
         place(&mut alliance, &dice.order(28), Objective::Cheapest);

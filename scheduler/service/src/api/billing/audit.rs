@@ -4,7 +4,6 @@ use super::*;
 use crate::records::{Prover, Side};
 use millpool_alliance::ledger::Key;
 use millpool_alliance::ledger::detail::Annotation;
-use millpool_alliance::{Feature, Format};
 use millpool_messages::msg;
 
 impl Core {
@@ -15,13 +14,10 @@ impl Core {
         consistency: Option<v1::Consistency>,
         read: impl FnOnce(&Books, &Prover<'_>) -> Result<T, Fault> + Send + 'static,
     ) -> Result<T, Status> {
-        let is_starting = |state: &State| {
-            state.ledger().head().key.is_none()
-                && (state.format() < Format::OLDEST || state.has(Feature::Ledger))
-        };
-        self.wait_while(is_starting).await;
+        let lacks_key = || self.consensus.with_view(|view| view.state.0.ledger().head().key.is_none());
+        self.wait_while(lacks_key).await;
+
         self.books(caller, consistency, |books| {
-            books.state.require(Feature::Ledger, "the audit log")?;
             let ledger = books.state.ledger();
             let key = ledger.head().key.ok_or_else(|| {
                 Refusal::new(

@@ -49,7 +49,7 @@ fn shown(logged: EntryDetail, item: &Item) -> v1::EntryDetail {
         EntryDetail::Line(kind) | EntryDetail::Cause(kind) => kind,
         EntryDetail::FixedPrice => ChargeKind::Machining,
     };
-    // Some notes only name the kind, for released clients.
+    // Some stored notes only name the kind.
     let is_label = match logged {
         EntryDetail::Line(kind) => kind != ChargeKind::Setup && item.kind != Kind::ScrapCredit,
         EntryDetail::Cause(_) => false,

@@ -3,7 +3,6 @@
 use super::*;
 use millpool_alliance::BookingId;
 use millpool_alliance::calendar::format_day;
-use millpool_alliance::documents::Extension;
 use millpool_alliance::ledger::vat::PutVatProfile;
 use millpool_alliance::ledger::{BillingProfile, Totals};
 use std::cmp::Reverse;
@@ -101,9 +100,7 @@ fn profile_command(profile: BillingProfile, vat_bp: Option<u32>, month: &str) ->
     let from = (!month.is_empty()).then(|| Month::parse(month)).transpose();
     let from = from.map_err(|_| refuse(msg!("accepted-month", "a year and month, such as 2027-01")))?;
     match (vat_bp, from) {
-        (Some(vat_bp), _) => {
-            Ok(Command::carrying(Extension::PutVatProfile(PutVatProfile { profile, vat_bp, from }.into())))
-        }
+        (Some(vat_bp), _) => Ok(Command::PutVatProfile(PutVatProfile { profile, vat_bp, from }.into())),
         (None, Some(_)) => {
             Err(refuse(msg!("accepted-month-with-vat", "empty, unless the request has a VAT rate")))
         }

@@ -4,7 +4,7 @@ use super::*;
 use crate::wire::narrow;
 use millpool_alliance::MachineId;
 use millpool_alliance::ledger::ownership::{Assumptions, YEAR_HOURS};
-use millpool_alliance::ledger::{AMOUNT_MAX_FEN, Totals, WHOLE_BP, share};
+use millpool_alliance::ledger::{AMOUNT_MAX_FEN, Kind, Totals, WHOLE_BP, share};
 use millpool_alliance::line::MachineState;
 use millpool_alliance::refusal::within;
 use millpool_alliance::registry::MachineClass;
@@ -58,7 +58,7 @@ pub(crate) async fn get_machine_income(
         let mut net_fen = ledger.totals(&account, month).total_fen;
         for entry in books.entries_of(month, 0, Filter::Account(&account)) {
             let (_, entry) = entry?;
-            if let Some(vat) = entry.posting(&account).filter(|_| entry.item.is_input_vat()) {
+            if let Some(vat) = entry.posting(&account).filter(|_| entry.item.kind == Kind::InputVat) {
                 net_fen += vat.amount_fen;
             }
             let machine = entry.item.machine.as_ref().and_then(|id| machines.get_mut(id));

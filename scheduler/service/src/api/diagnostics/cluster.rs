@@ -14,8 +14,6 @@ const SKEW_ERROR_S: i64 = 60;
 /// What came of asking a member.
 pub(super) enum Answer {
     Report(NodeReport),
-    /// It responded, but does not know the call.
-    EarlierRelease,
     Unreachable(String),
 }
 
@@ -138,21 +136,10 @@ fn trouble(member: &Member, is_led: bool, applied: u64) -> Option<Finding> {
 
 fn versions(members: &[Member]) -> Finding {
     let release = |report: &NodeReport| format!("{} ({})", report.version, report.commit);
-    let earlier = members.iter().filter(|member| matches!(member.answer, Answer::EarlierRelease));
-    let earlier: Vec<u64> = earlier.map(|member| member.id).collect();
     let reports: Vec<&NodeReport> = members.iter().filter_map(Member::report).collect();
     let remedy =
         msg!("doctor-upgrade-remedy", "Install the same, newest release on every node, one node at a time");
     match reports.first() {
-        _ if !earlier.is_empty() => {
-            let nodes = List::new(earlier, ", ");
-            let what = msg!(
-                "doctor-earlier-release",
-                "These nodes run a release before 0.2.0, which cannot check itself: {nodes}",
-                nodes
-            );
-            Finding::warning(Subject::Versions, what, remedy)
-        }
         Some(first) if reports.iter().all(|report| release(report) == release(first)) => {
             let (release, format) = (release(first), first.format);
             let what = msg!(
@@ -254,7 +241,6 @@ mod tests {
             problems(|m, _| m.answer = Answer::Unreachable("off".into())),
             error("doctor-unreachable")
         );
-        assert_eq!(problems(|m, _| m.answer = Answer::EarlierRelease), warning("doctor-earlier-release"));
         assert_eq!(problems(|_, r| r.has_majority = false), error("doctor-cut-off"));
         assert_eq!(problems(|_, r| r.applied_index = 3999), warning("doctor-lag"));
         assert_eq!(problems(|_, r| r.commit = "other".into()), warning("doctor-versions-differ"));

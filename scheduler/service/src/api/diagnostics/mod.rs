@@ -8,7 +8,7 @@ mod plan;
 mod policy;
 
 use super::Core;
-use super::status::{reason, reasons, refused};
+use super::status::refused;
 use crate::checks::{Depth, Finding, Level, Subject};
 use cluster::{Answer, Member};
 use futures::future::{join, join_all};
@@ -91,7 +91,6 @@ async fn survey(core: &Core, depth: Depth) -> (Vec<v1::Finding>, Vec<v1::NodeRep
         let failed = |error| v1::NodeReport { node_id, error, ..v1::NodeReport::default() };
         let mut report = match answer {
             Answer::Report(report) => report,
-            Answer::EarlierRelease => failed("it runs a release before 0.2.0".to_owned()),
             Answer::Unreachable(cause) => failed(cause),
         };
         report.findings.drain(..).for_each(|finding| merge(&mut findings, finding, node_id));
@@ -107,11 +106,7 @@ async fn ask(core: &Core, node_id: u64, depth: Depth) -> Answer {
     let method = if depth == Depth::Probe { PROBE } else { KNOWN };
     match core.ask_node(node_id, method, node::deadline(depth)).await {
         Ok(Ok(report)) => Answer::Report(report),
-        Ok(Err(status)) if reason(&status).as_deref() == Some(reasons::NO_LEADER) => {
-            Answer::Unreachable(status.message().to_owned())
-        }
-        // An earlier release takes the call for a client's request, and refuses it.
-        Ok(Err(_)) => Answer::EarlierRelease,
+        Ok(Err(status)) => Answer::Unreachable(status.message().to_owned()),
         Err(cause) => Answer::Unreachable(cause),
     }
 }

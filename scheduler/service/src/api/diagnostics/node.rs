@@ -4,7 +4,6 @@ use super::{agents, plan};
 use crate::api::Core;
 use crate::checks::{Depth, Finding, Subject};
 use futures::future::join;
-use millpool_alliance::Format;
 use millpool_messages::msg;
 use millpool_proto::v1;
 use std::time::Duration;
@@ -45,7 +44,6 @@ pub(super) async fn report(core: &Core, depth: Depth) -> (v1::NodeReport, Vec<Fi
     let (format, format_max, state_s) =
         core.consensus.with_view(|view| (view.state.0.format(), view.state.1, view.state.0.now()));
     findings.extend(drill(core));
-    findings.extend(held_format(format_max));
     findings.extend(clock_behind_state(core, state_s));
     if core.consensus.leadership().is_ready {
         findings.extend(agents::findings(core, depth));
@@ -75,25 +73,6 @@ fn drill(core: &Core) -> Option<Finding> {
         "This is a drill copy: it sends no webhook, mail or remote command, and accepts no agent"
     );
     core.is_drill().then(|| Finding::ok(Subject::Nodes, what))
-}
-
-fn held_format(format_max: Format) -> Option<Finding> {
-    let (held, newest) = (format_max.number(), Format::NEWEST.number());
-    (held < newest).then(|| {
-        Finding::warning(
-            Subject::Versions,
-            msg!(
-                "doctor-format-held",
-                "The setting format_max holds the cluster at storage format {held}, so the features of format {newest} are off",
-                held,
-                newest
-            ),
-            msg!(
-                "doctor-format-held-remedy",
-                "Once you no longer need a rollback, remove format_max and restart the nodes one at a time"
-            ),
-        )
-    })
 }
 
 /// The alliance's time never goes back, so it stands still after a leader whose clock was ahead.

@@ -1,6 +1,6 @@
 //! An event's kind, by the stable id of its summary.
 //!
-//! Timeline events and alerts are released types that store no other kind, so their ids are decoded here, and only here.
+//! Timeline events and alerts store no other kind, so their ids are decoded here, and only here.
 
 use millpool_messages::{Arg, Message};
 use millpool_proto::v1::EventKind;

@@ -15,7 +15,7 @@ use crate::planner::Failure;
 use millpool_alliance::fulfilment::feed::FeedPosition;
 use millpool_alliance::ledger::Account;
 use millpool_alliance::refusal::within;
-use millpool_alliance::{Caller, Feature, Format, Refusal};
+use millpool_alliance::{Caller, Refusal};
 use millpool_proto::v1;
 use prost::Message as _;
 use std::time::Duration;
@@ -37,11 +37,9 @@ impl Reader {
     async fn open(core: Core, caller: &Caller, cursor: &str) -> Result<Reader, Status> {
         let account =
             Account::of(caller).ok_or_else(|| refused(&Refusal::unknown("company.account", &caller.id)))?;
-        core.wait_while(|state| state.format() < Format::OLDEST).await;
 
         let view = core.read(None).await?;
         let state = &view.state.0;
-        state.require(Feature::EventFeeds, "EventService").map_err(|refusal| refused(&refusal))?;
         let position = cursor::read(cursor, &state.feed_of(&account)).map_err(|refusal| refused(&refusal))?;
 
         Ok(Reader { core, account, position })

@@ -1,6 +1,5 @@
 //! Companies' settings, and the policy's preset.
 
-use super::feishu;
 use crate::api::path;
 use crate::api::status::refused;
 use crate::api::{Core, key};
@@ -46,7 +45,7 @@ fn shown(state: &State, account: &Account) -> v1::Company {
     for channel in &mut company.channels {
         (channel.target, channel.secret) = (channel.shown_target(), String::new());
     }
-    feishu::shown(state, account, company.wire())
+    company.wire()
 }
 
 pub(crate) async fn get(
@@ -70,10 +69,9 @@ pub(crate) async fn get(
     })
 }
 
-fn read_company(state: &State, caller: &Caller, company: Option<v1::Company>) -> Result<Company, Refusal> {
+fn read_company(caller: &Caller, company: Option<v1::Company>) -> Result<Company, Refusal> {
     let mut company = required("company", company)?;
     let account = account_of(caller, company.account.take())?;
-    feishu::store(state, &account, &mut company)?;
     company.account = account.wire();
     Company::read(company)
 }
@@ -84,7 +82,7 @@ pub(crate) async fn put(
     mut request: v1::PutCompanyRequest,
 ) -> Result<v1::PutCompanyResponse, Status> {
     let key = key(path::PutCompany, &take(&mut request.request_id), &request)?;
-    let company = read_company(&core.applied(), &caller, request.company).map_err(|r| refused(&r))?;
+    let company = read_company(&caller, request.company).map_err(|r| refused(&r))?;
     let account = company.account.clone();
     let outcome = core.execute(caller, key, Command::Fulfil(Box::new(Fulfil::PutCompany(company)))).await?;
     Ok(v1::PutCompanyResponse {

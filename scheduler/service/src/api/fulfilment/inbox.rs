@@ -2,7 +2,6 @@
 
 use crate::api::status::refused;
 use crate::api::{Core, key, path};
-use millpool_alliance::documents::Extension;
 use millpool_alliance::fulfilment::reminders::{MarkRead, Unread};
 use millpool_alliance::{BookingId, Caller, Command, State};
 use millpool_proto::v1;
@@ -39,6 +38,6 @@ pub(crate) async fn mark_read(
     let key = key(path::MarkMessagesRead, &take(&mut request.request_id), &request)?;
     let booking = BookingId::parse(&request.booking_id).map_err(|r| refused(&r))?;
     let read = MarkRead { booking, job: request.job_id, last_event: request.last_event };
-    let outcome = core.execute(caller, key, Command::carrying(Extension::MarkRead(read))).await?;
+    let outcome = core.execute(caller, key, Command::MarkRead(read)).await?;
     Ok(v1::MarkMessagesReadResponse { header: Some(core.header(outcome.revision)) })
 }

@@ -2,7 +2,6 @@
 
 mod acceptance;
 pub(super) mod company;
-mod feishu;
 pub(super) mod inbox;
 pub(super) mod lists;
 mod outcomes;

@@ -149,7 +149,7 @@ impl OutcomeView<'_> {
         shown.collect()
     }
 
-    /// The kind of a line that is stored under the nearest released kind.
+    /// The kind of a line that is stored under a related kind.
     pub(super) fn todo_kind(&self, todo: &Todo) -> Option<v1::TodoKind> {
         match (todo.kind, self.t.subject(todo.subject)?) {
             (TodoKind::DecideUnplaced, Subject::Job(_)) => Some(v1::TodoKind::DecideStop),

@@ -7,10 +7,9 @@ use crate::api::status::{failure, refused};
 use crate::api::{Core, consequences, key};
 use crate::planner::fulfilment as planner;
 use crate::wire::{Mapped, required};
-use millpool_alliance::arrange::Layout;
 use millpool_alliance::command::Request as RequestKey;
 use millpool_alliance::details::Drawing;
-use millpool_alliance::fulfilment::{Act, Action, FairAct, FairAction, Fulfil};
+use millpool_alliance::fulfilment::{Act, Action};
 use millpool_alliance::people::Duties;
 use millpool_alliance::registry::Role;
 use millpool_alliance::{BookingId, Caller, Command, Reason, Refusal, State};
@@ -48,9 +47,12 @@ pub(crate) async fn get(
 }
 
 fn read_act(request: v1::ActRequest) -> Result<Act, Refusal> {
+    let booking = BookingId::parse(&request.booking_id)?;
+    let action = required("action", Action::read(request.action).ok())?;
+
     let act = Act {
-        booking: BookingId::parse(&request.booking_id)?,
-        action: required("action", Action::read(request.action).ok())?,
+        booking,
+        action,
         subject: request.subject_id,
         text: request.text,
         files: Mapped::read(request.files)?,
@@ -64,24 +66,17 @@ fn read_act(request: v1::ActRequest) -> Result<Act, Refusal> {
         tracking_number: request.tracking_number,
         arranged_by: Mapped::read(request.arranged_by)?,
         entry: None,
-    };
-    act.check().map(|()| act)
-}
-
-fn read_fair_act(request: v1::ActRequest, action: FairAction) -> Result<FairAct, Refusal> {
-    let act = FairAct {
-        booking: BookingId::parse(&request.booking_id)?,
-        action,
-        subject: request.subject_id,
-        text: request.text,
-        files: Mapped::read(request.files)?,
         count: request.count.or((request.pieces > 0).then_some(request.pieces)),
-        job: request.job_id,
         liable: Mapped::read(request.liable)?,
         processor: Mapped::read(request.processor)?,
-        fen: if action == FairAction::ClaimDamages { Some(request.amount_fen) } else { request.award_fen },
+        damages_fen: if action == Action::ClaimDamages {
+            Some(request.amount_fen)
+        } else {
+            request.award_fen
+        },
         sent_at: request.sent_at_s,
         wanted: Mapped::read(request.wanted_remedy)?,
+        fen_per_piece: request.fen_per_piece,
     };
     act.check().map(|()| act)
 }
@@ -100,15 +95,6 @@ enum Step {
 }
 
 async fn read_step(core: &Core, caller: &Caller, request: v1::ActRequest) -> Result<Step, Status> {
-    if let Ok(action) = FairAction::read(request.action)
-        && (action != FairAction::RejectParts || request.wanted_remedy != 0)
-    {
-        let act = read_fair_act(request, action).map_err(|r| refused(&r))?;
-        admit(core, caller, action.duties(), &act.files).await?;
-        return Ok(Step::Plain(Command::of_fair_act(act)));
-    }
-
-    let fen_per_piece = request.fen_per_piece;
     let is_confirmed = request.confirmed || request.preview;
     let mut act = read_act(request).map_err(|r| refused(&r))?;
     let own_files = if act.action == Action::OpenDrawing { &[][..] } else { &act.files };
@@ -125,18 +111,20 @@ async fn read_step(core: &Core, caller: &Caller, request: v1::ActRequest) -> Res
         return Ok(Step::Remake(act));
     }
 
-    let command = Command::Fulfil(Box::new(Fulfil::Act(act, Layout::default()))).at_price(fen_per_piece);
-    if let Some(by_use_fen) = piece_by_use_fen(core, caller, &command).filter(|_| !is_confirmed) {
-        State::question_piece_price(fen_per_piece, by_use_fen).map_err(|r| refused(&r))?;
+    if let Some(by_use_fen) = piece_by_use_fen(core, caller, &act).filter(|_| !is_confirmed) {
+        State::question_piece_price(act.fen_per_piece, by_use_fen).map_err(|r| refused(&r))?;
     }
-    Ok(Step::Plain(command))
+    Ok(Step::Plain(Command::act(act)))
 }
 
-/// None unless the command is a counter with a price, which the caller may make.
-fn piece_by_use_fen(core: &Core, caller: &Caller, command: &Command) -> Option<i64> {
-    let act = command.priced()?.counter()?;
-    let after = planner::after(&core.applied().as_of(core.clock.now_s()), caller, command.clone()).ok()?;
+/// None unless the step is a counter with a price, which the caller may make.
+fn piece_by_use_fen(core: &Core, caller: &Caller, act: &Act) -> Option<i64> {
+    if act.action != Action::Counter || act.fen_per_piece == 0 {
+        return None;
+    }
 
+    let state = core.applied().as_of(core.clock.now_s());
+    let after = planner::after(&state, caller, Command::act(act.clone())).ok()?;
     after.piece_by_use_fen(after.traveller(act.booking)?.job(act.subject)?)
 }
 

@@ -250,11 +250,7 @@ impl<'a> View<'a> {
     }
 
     fn actions(&self, subject: u32) -> Vec<i32> {
-        let (released, fair): (Vec<i32>, Vec<i32>) = (
-            self.state.actions(self.t, &self.party, subject).wire(),
-            self.state.fair_actions(self.t, &self.party, subject).wire(),
-        );
-        [released, fair].concat()
+        self.state.actions(self.t, &self.party, subject).wire()
     }
 
     fn outcome_record(&self) -> Option<OutcomeView<'_>> {

@@ -134,7 +134,7 @@ pub(super) fn conclude(state: &State, row: &mut v1::OrderListRow, result: Result
         Ok(Some(whole)) => {
             let terms = Terms { promised_by: Some(whole.promise().by), ..Terms::default() };
             row.notes.retain(|note| note.code == "PAUSES");
-            row.notes.splice(0..0, order::shown(notes::of_booking_in(state, whole, &terms)));
+            row.notes.splice(0..0, order::shown(notes::of_booking(state, whole, &terms)));
 
             let booking = row.booking.insert(wire::whole(state, whole));
             if let Some(order) = &mut booking.order {

@@ -10,7 +10,7 @@ use crate::wire::booking as wire;
 use millpool_alliance::arrange::Lot;
 use millpool_alliance::command::Caller;
 use millpool_alliance::documents::{Document, DocumentKey, DocumentKind};
-use millpool_alliance::{Command, Feature, MachineId, State};
+use millpool_alliance::{Command, MachineId, State};
 use millpool_proto::state::v1::{OrderListBody, OrderListHead, OrderListItem};
 use millpool_proto::v1::{self, OrderListStatus};
 use prost::Message as _;
@@ -46,9 +46,6 @@ pub(super) async fn delete(core: &Core, is_obsolete: impl Fn(&Caller, &str) -> b
 
 /// Stores a planned list as being booked.
 pub(super) async fn save(core: &Core, list: &List) -> Result<(), Failure> {
-    if !core.applied().has(Feature::Documents) {
-        return Ok(());
-    }
     delete(core, |owner, id| *owner == list.owner && id == list.id).await?;
     let (head, body) = {
         let content = list.content();

@@ -14,7 +14,7 @@ use millpool_alliance::command::Request;
 use millpool_alliance::own::{ExtraTime, OwnStatus};
 use millpool_alliance::refusal::within;
 use millpool_alliance::window::floor_tick;
-use millpool_alliance::{Caller, Feature, MachineId, PlantId, Reason, Refusal, State};
+use millpool_alliance::{Caller, MachineId, PlantId, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use std::collections::{BTreeMap, BTreeSet};
@@ -50,7 +50,6 @@ pub(super) fn read(
     caller: &Caller,
     options: v1::OwnCatchUpOptions,
 ) -> Result<Wanted, Refusal> {
-    state.require(Feature::OwnShopModel, "catch_up")?;
     let plant =
         plant_filter(state, caller, &options.plant_id)?.ok_or_else(|| Refusal::unknown("plant_id", ""))?;
     let evening_s = options.evening_s.unwrap_or(EVENING_S).into();

@@ -16,7 +16,7 @@ use millpool_alliance::command::Request;
 use millpool_alliance::encoding::checksum;
 use millpool_alliance::own::OwnChange;
 use millpool_alliance::refusal::within;
-use millpool_alliance::{Caller, Feature, MemberId, Reason, Refusal};
+use millpool_alliance::{Caller, MemberId, Reason, Refusal};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use prost::Message as _;
@@ -88,7 +88,6 @@ fn read(
 ) -> Result<(Arc<Draft>, Wanted), Refusal> {
     let state = &core.applied().as_of(core.clock.now_s());
     let scope = Scope::of(caller, &core.rights());
-    state.require(Feature::OwnWork, "own work")?;
     within("seconds", request.seconds.into(), 0, SECONDS_MAX.into())?;
     let fingerprint = checksum(&request.encode_to_vec());
     let change = OwnChange::read(request.change.unwrap_or_default())?;

@@ -221,7 +221,7 @@ pub(super) fn take_back_cost(
     Preview { draft, before, .. }: &Preview,
 ) -> Option<v1::DisturbanceCost> {
     draft.edit.taken_back.first()?;
-    let after = impact::tried(before, caller.clone(), Command::of_own_edit(draft.edit.clone()))?;
+    let after = impact::tried(before, caller.clone(), Command::OwnEdit(draft.edit.clone().into()))?;
     impact::cost(before, after, &draft.edit.member)
 }
 

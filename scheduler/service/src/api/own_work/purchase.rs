@@ -1,7 +1,7 @@
 //! Buying an own order's remaining steps from the pool.
 //!
-//! A purchase is two log entries under one request id: the buyer account's booking, and the member's link to it. Since format 19
-//! the first links it too, and the second only adds the delivery time. A retry finds whichever of them is committed, and does the rest.
+//! A purchase is two log entries under one request id: the buyer account's booking, and the member's link to it. The first
+//! links it too, and the second only adds the delivery time. A retry finds whichever of them is committed, and does the rest.
 
 use super::scope::Scope;
 use super::{pool_order, respond};
@@ -246,5 +246,5 @@ fn link_command(
     let purchase = Some(purchase().ok_or_else(pool_order::outdated)?);
     let edit = Edit { purchase, base_revision: u64::MAX, ..state.own_edit(&member, Default::default())? };
 
-    Ok(Command::of_own_edit(delivery::after_purchase(state, edit)))
+    Ok(Command::OwnEdit(delivery::after_purchase(state, edit).into()))
 }

@@ -82,7 +82,8 @@ impl Scope {
     /// Replaces a refusal about links that names another plant's order.
     pub(super) fn redact(&self, state: &State, refusal: Refusal) -> Refusal {
         let is_about_links = matches!(refusal.field.as_str(), "links" | "change.remove");
-        let is_named = |order: &OwnOrder| !self.covers(order) && refusal.message.contains(&order.reference);
+        let is_named =
+            |order: &OwnOrder| !self.covers(order) && refusal.message.english().contains(&order.reference);
         if self.plant.is_none() || !is_about_links || !self.company_orders(state).into_values().any(is_named)
         {
             return refusal;

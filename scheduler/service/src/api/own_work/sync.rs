@@ -14,7 +14,7 @@ use futures::future::BoxFuture;
 use millpool_alliance::command::Request;
 use millpool_alliance::own::OwnChange;
 use millpool_alliance::refusal::within;
-use millpool_alliance::{Caller, Feature, PlantId, Reason, Refusal, State};
+use millpool_alliance::{Caller, PlantId, Reason, Refusal, State};
 use millpool_messages::{List, msg};
 use millpool_proto::v1;
 use std::sync::Arc;
@@ -64,7 +64,6 @@ pub(in crate::api) async fn sync(
 
 /// Checks what concerns the whole request, and returns its plant.
 fn check(state: &State, caller: &Caller, request: &v1::SyncOwnOrdersRequest) -> Result<PlantId, Refusal> {
-    state.require(Feature::OwnShopModel, "own work")?;
     within("orders (count)", request.orders.len() as i64, 0, ORDERS_MAX as i64)?;
     within("finish (count)", request.finish.len() as i64, 0, ORDERS_MAX as i64)?;
 

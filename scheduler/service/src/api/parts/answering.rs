@@ -6,11 +6,9 @@ use crate::api::enquiry_view::View;
 use crate::api::status::refused;
 use crate::api::{Core, answer_drafts, key, order, path};
 use crate::wire::{Mapped, booking as wire};
-use millpool_alliance::agreement::Priced;
-use millpool_alliance::documents::Extension;
-use millpool_alliance::parts::{Enquiry, PartCommand, PlantAnswer};
+use millpool_alliance::parts::{Enquiry, PartCommand, PlantAnswer, StatedTerms};
 use millpool_alliance::supplies::PriceList;
-use millpool_alliance::{Caller, Command, Entry, Feature, PlantId, Reason, Refusal, State};
+use millpool_alliance::{Caller, Command, Entry, PlantId, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use std::mem::take;
@@ -35,12 +33,9 @@ pub(crate) async fn answer(
 
     let state = current(&core);
     let enquiry = View::of(&state, &caller, &request.enquiry_id).map_err(|r| refused(&r))?.enquiry;
-    if request.lead_days > 0 || !request.open_steps.is_empty() {
-        state.require(Feature::LeadTimes, "lead_days").map_err(|r| refused(&r))?;
-    }
 
     let request = with_drafted_route(&state, enquiry, request);
-    let answer = read_answer(&core, &state, enquiry, request.clone()).map_err(|r| refused(&r))?;
+    let answer = read_answer(&core, enquiry, request.clone()).map_err(|r| refused(&r))?;
 
     let sees_plant = crate::api::capacity::sees_plant(&state, &caller, &answer.plant);
     let route = answer.work.as_deref().filter(|_| sees_plant).map(|work| Route {
@@ -72,7 +67,7 @@ pub(crate) async fn answer(
 
     let Some(key) = key else {
         outcome.map_err(|r| refused(&r))?;
-        if let Some(route) = route.as_ref().filter(|_| state.has(Feature::LeadTimes)) {
+        if let Some(route) = &route {
             let plan_days = plan_lead_days(&core, &caller, &trial, &enquiry.id, &answer.plant).await?;
             response.plan_lead_days = plan_days.unwrap_or(0);
             response.suggested_lead_days = plan_days.map_or(0, |days| route.suggested_lead_days(days));
@@ -103,7 +98,7 @@ fn with_drafted_route(
     enquiry: &Enquiry,
     mut request: v1::AnswerEnquiryRequest,
 ) -> v1::AnswerEnquiryRequest {
-    let needs_route = request.route.is_empty() && !request.decline && state.has(Feature::LeadTimes);
+    let needs_route = request.route.is_empty() && !request.decline;
     let asked = enquiry.plants.iter().find(|asked| needs_route && asked.plant.as_str() == request.plant_id);
     let Some(asked) = asked else { return request };
     let draft = answer_drafts::draft(state, enquiry, &asked.plant).answer.unwrap_or_default();
@@ -147,9 +142,8 @@ fn prepare(
         question_change(request.fen_per_piece, last_fen)?;
     }
 
-    let has_lead_times = route.state.has(Feature::LeadTimes);
-    let untimed = if has_lead_times { route.untimed_steps() } else { Vec::new() };
-    if request.preview && has_lead_times {
+    let untimed = route.untimed_steps();
+    if request.preview {
         add_stand_ins(route, suggested, &mut request);
     }
 
@@ -217,15 +211,7 @@ fn check_needs_no_times(request: &v1::AnswerEnquiryRequest) -> Result<(), Refusa
 }
 
 /// The buyer's order with the answer's blank, and no other details.
-fn read_blank(
-    state: &State,
-    asked: v1::Order,
-    request: &v1::AnswerEnquiryRequest,
-) -> Result<v1::Order, Refusal> {
-    if request.size.is_some() || request.mass_g > 0 {
-        state.require(Feature::PlantsChooseBlanks, "size")?;
-    }
-
+fn read_blank(asked: v1::Order, request: &v1::AnswerEnquiryRequest) -> Result<v1::Order, Refusal> {
     let size = request.size.or(asked.size);
     let mass_g = if request.mass_g > 0 { request.mass_g } else { asked.mass_g };
     let diameter_mm = match (&request.size, &asked.details) {
@@ -259,8 +245,7 @@ fn with_terms(
     derived_steps: Vec<u32>,
 ) -> Result<Command, Refusal> {
     let v1::AnswerEnquiryRequest { fen_per_piece, prices, valid_days, lead_days, open_steps, .. } = request;
-    let command = command(PartCommand::Answer(answer.clone()));
-    let Some(work) = answer.work else { return Ok(command) };
+    let Some(work) = &answer.work else { return Ok(command(PartCommand::Answer(answer))) };
 
     let mut rates = <PriceList as Mapped<v1::PriceList>>::read(prices.unwrap_or_default())?;
     for rate in rates.materials.iter_mut().filter(|rate| rate.name.is_empty()) {
@@ -274,21 +259,20 @@ fn with_terms(
         );
         return Err(Refusal::of_field(Reason::InvalidField, "fen_per_piece", 0, accepted));
     }
-    if fen_per_piece == 0 && lead_days == 0 && open_steps.is_empty() {
-        return Ok(command);
-    }
 
-    let priced = Priced { command, fen_per_piece, rates, valid_days, lead_days, open_steps, derived_steps };
-    Ok(Command::carrying(Extension::Priced(Arc::new(priced))))
+    let has_terms = fen_per_piece != 0 || lead_days > 0 || !open_steps.is_empty();
+    let terms = has_terms.then(|| {
+        Arc::new(StatedTerms { fen_per_piece, rates, valid_days, lead_days, open_steps, derived_steps })
+    });
+    Ok(command(PartCommand::Answer(PlantAnswer { terms, ..answer })))
 }
 
 fn read_answer(
     core: &Core,
-    state: &State,
     enquiry: &Enquiry,
     request: v1::AnswerEnquiryRequest,
 ) -> Result<PlantAnswer, Refusal> {
-    let blank = read_blank(state, wire::order(&enquiry.order), &request)?;
+    let blank = read_blank(wire::order(&enquiry.order), &request)?;
 
     let mut work = v1::Order {
         route: request.route,
@@ -311,5 +295,6 @@ fn read_answer(
         work: if request.decline { None } else { Some(Arc::new(order::read_order(core, Some(work))?)) },
         one_off_fen: request.one_off_fen,
         text: request.text,
+        terms: None,
     })
 }

@@ -5,13 +5,12 @@ use crate::api::enquiry_view::{ID_PREFIX, View, unlisted};
 use crate::api::status::refused;
 use crate::api::{Core, key, order, path};
 use crate::wire::Mapped;
-use millpool_alliance::documents::Extension;
 use millpool_alliance::encoding::checksum;
 use millpool_alliance::parts::terms::NewMessage;
 use millpool_alliance::parts::{NewEnquiry, PLANTS_MAX, PartCommand};
 use millpool_alliance::refusal::text;
 use millpool_alliance::registry::MachineClass;
-use millpool_alliance::{Caller, Command, Feature, Order, PlantId, Refusal, State};
+use millpool_alliance::{Caller, Command, Order, PlantId, Refusal, State};
 use millpool_proto::v1;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -141,7 +140,7 @@ pub(crate) async fn send_message(
     let message = read_message(&current(&core), &caller, request).map_err(|r| refused(&r))?;
 
     let id = message.enquiry.clone();
-    let command = Command::carrying(Extension::EnquiryMessage(Arc::new(message)));
+    let command = Command::EnquiryMessage(Arc::new(message));
     let outcome = core.execute(caller.clone(), key, command).await?;
     Ok(v1::SendEnquiryMessageResponse {
         header: Some(core.header(outcome.revision)),
@@ -154,7 +153,6 @@ fn read_message(
     caller: &Caller,
     request: v1::SendEnquiryMessageRequest,
 ) -> Result<NewMessage, Refusal> {
-    state.require(Feature::LeadTimes, "a message on an enquiry")?;
     let view = View::of(state, caller, &request.enquiry_id)?;
     let asked = view.plants.iter().find(|asked| asked.plant.as_str() == request.plant_id);
     let asked = asked.ok_or_else(|| Refusal::unknown("plant_id", &request.plant_id))?;

@@ -9,7 +9,7 @@ use millpool_alliance::learning::indication::Blank;
 use millpool_alliance::order::OPERATION_MAX_S;
 use millpool_alliance::parts::{Enquiry, LEAD_DAYS_MAX};
 use millpool_alliance::registry::Machine;
-use millpool_alliance::{Caller, Feature, Operation, Order, PlantId, State, price};
+use millpool_alliance::{Caller, Operation, Order, PlantId, State, price};
 use std::sync::Arc;
 use tonic::Status;
 
@@ -119,9 +119,7 @@ impl Route<'_> {
 
     /// Whether nothing can be suggested until the plant states a price or its times.
     pub(super) fn needs_price(&self) -> bool {
-        self.state.has(Feature::LeadTimes)
-            && !self.untimed_steps().is_empty()
-            && self.suggested_price().is_none()
+        !self.untimed_steps().is_empty() && self.suggested_price().is_none()
     }
 
     /// The indication's time is shared equally among the route's operations.

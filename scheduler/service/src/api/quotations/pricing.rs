@@ -12,7 +12,7 @@ use millpool_alliance::command::{Caller, Request};
 use millpool_alliance::ledger::share;
 use millpool_alliance::refusal::within;
 use millpool_alliance::window::LATEST;
-use millpool_alliance::{Feature, Format, MachineId, Order, Reason, Refusal, State, Terms};
+use millpool_alliance::{MachineId, Order, Reason, Refusal, State, Terms};
 use millpool_messages::msg;
 use millpool_proto::v1;
 use std::collections::BTreeSet;
@@ -106,21 +106,13 @@ pub(in crate::api) async fn price(
     core.linearize().await?;
 
     let basket = request.basket.unwrap_or_default();
-    check(&core, &basket).await?;
+    check_limits(&basket).map_err(|refusal| refused(&refusal))?;
     let basket = Some(price_basket(&core, &caller, basket).await?);
     Ok(v1::PriceBasketResponse { header: header(&core), basket })
 }
 
-/// Refuses a basket that is over a limit, or that the cluster's format could not store.
-pub(super) async fn check(core: &Core, basket: &v1::Basket) -> Result<(), Status> {
-    check_limits(basket).map_err(|refusal| refused(&refusal))?;
-    core.wait_while(|state| state.format() < Format::OLDEST).await;
-    core.applied()
-        .require(Feature::Quotations, "a basket or a quotation")
-        .map_err(|refusal| refused(&refusal))
-}
-
-fn check_limits(basket: &v1::Basket) -> Result<(), Refusal> {
+/// Refuses a basket that is over a limit.
+pub(super) fn check_limits(basket: &v1::Basket) -> Result<(), Refusal> {
     within("basket.lines (count)", basket.lines.len() as i64, 1, LINES_MAX as i64)?;
     for (index, line) in basket.lines.iter().enumerate() {
         let field = format!("basket.lines[{index}].quantities (count)");

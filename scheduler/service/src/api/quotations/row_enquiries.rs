@@ -8,7 +8,7 @@ use crate::wire::booking as wire;
 use millpool_alliance::command::Caller;
 use millpool_alliance::ledger::Account;
 use millpool_alliance::parts::{AskedPlant, Enquiry, PartCommand, nearby_quantities};
-use millpool_alliance::{Command, Feature, State};
+use millpool_alliance::{Command, State};
 use millpool_proto::v1;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -94,8 +94,8 @@ pub(in crate::api) fn is_for_quantity(
     quantity: u32,
 ) -> bool {
     let quantities = match asked.order {
-        None if state.has(Feature::LeadTimes) => nearby_quantities(enquiry.order.quantity),
-        _ => state.answered_quantities(enquiry, &asked.plant),
+        None => nearby_quantities(enquiry.order.quantity),
+        Some(_) => state.answered_quantities(enquiry, &asked.plant),
     };
     quantities.contains(&quantity.into())
 }

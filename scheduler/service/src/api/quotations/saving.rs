@@ -91,7 +91,7 @@ async fn prepare(core: &Core, buyer: &Caller, request: v1::SaveQuotationRequest)
         .and_then(|()| check_note("note", &note))
         .and_then(|()| quotation_to_drop(&core.applied(), buyer))
         .map_err(|refusal| refused(&refusal))?;
-    pricing::check(core, &basket).await?;
+    pricing::check_limits(&basket).map_err(|refusal| refused(&refusal))?;
     check_orders(core, buyer, &basket).await?;
     let basket = pricing::price_basket(core, buyer, basket).await?;
     Ok(Draft { title, note, purchase_id: String::new(), basket })

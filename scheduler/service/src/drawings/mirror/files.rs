@@ -8,7 +8,6 @@ use crate::drawings::content::Parts;
 use crate::replica::Replica;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
-use millpool_alliance::Feature;
 use millpool_messages::{List, Message, msg};
 use millpool_proto::v1::{PeerFile, PeerFileKind};
 use object_store::path::Path as Key;
@@ -66,18 +65,9 @@ impl Mirror {
         Peer::all(&self.consensus, self.kind)
     }
 
-    /// Whether every member can copy files. An older release cannot.
-    pub fn is_supported(&self) -> bool {
-        self.consensus.with_view(|view| view.state.0.has(Feature::FileCopies))
-    }
-
     /// Whether the cluster has several voters. A node that is still joining does not count.
     pub fn has_peers(&self) -> bool {
         self.consensus.status().members.iter().filter(|member| member.voter).count() > 1
-    }
-
-    fn is_active(&self) -> bool {
-        self.is_supported() && self.has_peers()
     }
 
     /// Fails with `StorageFull` if a new file of this size would leave too little for the log.
@@ -86,14 +76,14 @@ impl Mirror {
     }
 
     /// The same, but only where files are copied. A single node takes drawings while they fit.
-    pub(crate) fn check_space_if_active(&self, bytes: u64) -> io::Result<()> {
-        if self.is_active() { self.check_space(bytes) } else { Ok(()) }
+    pub(crate) fn check_space_if_copied(&self, bytes: u64) -> io::Result<()> {
+        if self.has_peers() { self.check_space(bytes) } else { Ok(()) }
     }
 
     /// Returns once a second node has this node's file on disk, or with each peer's cause. The other nodes copy it afterwards.
-    /// A single node, and a cluster below format 18, need no second copy.
+    /// A single node needs no second copy.
     pub async fn copy(&self, key: &Key) -> Result<(), List> {
-        if !self.is_active() {
+        if !self.has_peers() {
             return Ok(());
         }
 

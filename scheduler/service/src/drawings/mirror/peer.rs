@@ -150,7 +150,6 @@ impl Download {
         Ok((!part.is_empty()).then_some(part))
     }
 
-    /// A node of the previous release sends the whole file as the first part.
     async fn request_part(&self) -> Result<Bytes, Status> {
         let (_, mut responses) = self.peer.request(&self.key, self.offset, self.pace.part_bytes).await?;
 

@@ -21,7 +21,6 @@ const REPAIR_SHOWN: Duration = Duration::from_secs(86_400);
 
 /// What the checks have found.
 #[derive(Clone, Default)]
-#[non_exhaustive]
 pub struct Damage {
     /// The files that are damaged or unreadable.
     pub damaged: BTreeSet<Key>,
@@ -32,7 +31,6 @@ pub struct Damage {
 
 impl Damage {
     /// Whether a file is still damaged after an attempt to repair it, or has no second copy.
-    #[doc(hidden)]
     pub fn has_repair_failed(&self) -> bool {
         !self.unrepaired.is_disjoint(&self.damaged)
     }

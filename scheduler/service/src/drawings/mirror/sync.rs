@@ -4,6 +4,7 @@ use super::files::Mirror;
 use super::listing::{Listing, Urgency, sizes};
 use super::peer::Peer;
 use crate::consensus::NodeId;
+use backon::{BackoffBuilder as _, ExponentialBuilder};
 use futures::future::join_all;
 use object_store::path::Path as Key;
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,7 +21,6 @@ const LISTING_SHARE: u32 = 20;
 
 /// What a pass found.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Pass {
     /// This node's files that no reachable peer has.
     pub single: usize,
@@ -95,30 +95,35 @@ impl Mirror {
         Ok(pass)
     }
 
-    /// Runs passes for good, from format 18 on. `keep` chooses the keys worth having, and `report` gets each result.
+    /// Runs passes for good. `keep` chooses the keys worth having, and `report` gets each result.
     pub async fn sync(
         self,
         keep: impl Fn(BTreeSet<String>) -> BTreeSet<String> + Sync,
         mut report: impl FnMut(Pass),
     ) {
         let members = || Vec::from_iter(self.consensus.status().members.iter().map(|m| (m.node_id, m.voter)));
-        let mut retry = PAUSE_MIN;
-        while !self.is_supported() {
-            tokio::time::sleep(PAUSE_MIN).await;
-        }
+        let backoff =
+            ExponentialBuilder::new().with_min_delay(PAUSE_MIN).with_max_delay(PAUSE_MAX).without_max_times();
+        let mut retries = backoff.build();
+
         loop {
             let known = members();
             let failed = |error: io::Error| Pass { failure: Some(error.to_string()), ..Pass::default() };
             let pass = self.pass(&keep).await.unwrap_or_else(failed);
             let is_done = !pass.has_gaps() && !pass.is_partial;
-            let pause = if is_done { PAUSE_MAX } else { retry };
-            retry = if is_done { PAUSE_MIN } else { PAUSE_MAX.min(2 * retry) };
+            let pause = if is_done {
+                retries = backoff.build();
+                PAUSE_MAX
+            } else {
+                retries.next().unwrap_or(PAUSE_MAX)
+            };
+
             let next = Instant::now() + pause.max(pass.listing_time * LISTING_SHARE);
             report(pass);
             while Instant::now() < next {
                 tokio::time::sleep(PAUSE_MIN).await;
                 if members() != known {
-                    retry = PAUSE_MIN;
+                    retries = backoff.build();
                     break;
                 }
             }

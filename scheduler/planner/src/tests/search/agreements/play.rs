@@ -6,7 +6,7 @@ use super::*;
 use millpool_alliance::details::{Details, Drawing};
 use millpool_alliance::fulfilment::{Act, Action, Fulfil, Job, JobStage, TodoKind};
 use millpool_alliance::ledger::{Account, CommercialTerms};
-use millpool_alliance::parts::{NewEnquiry, PartCommand, PlantAnswer};
+use millpool_alliance::parts::{NewEnquiry, PartCommand, PlantAnswer, StatedTerms};
 use millpool_alliance::registry::Role;
 use millpool_alliance::{Caller, MemberId, PrincipalId};
 
@@ -120,10 +120,17 @@ fn answered_order(alliance: &mut Alliance) -> Order {
     alliance.ok(buyer("bo"), Command::Parts(PartCommand::Ask(enquiry).into()));
 
     let work = Some(Arc::new(wanted_order(&[Mill])));
-    let answer =
-        PlantAnswer { enquiry: "q1".into(), plant, work, one_off_fen: FIXTURE_FEN, text: "jaws".into() };
+    let terms = Some(StatedTerms { fen_per_piece: 6000, ..StatedTerms::default() }.into());
+    let answer = PlantAnswer {
+        enquiry: "q1".into(),
+        plant,
+        work,
+        one_off_fen: FIXTURE_FEN,
+        text: "jaws".into(),
+        terms,
+    };
     let member = Caller { role: Role::Member, id: PrincipalId::trusted("ya") };
-    alliance.ok(member, Command::Parts(PartCommand::Answer(answer).into()).at_price(6000));
+    alliance.ok(member, Command::Parts(PartCommand::Answer(answer).into()));
 
     alliance.tick(alliance.now + 2 * HOUR);
     alliance.state.enquiry("q1").unwrap().plants[0].order.as_deref().unwrap().clone()
@@ -264,10 +271,13 @@ impl Play {
 
     fn counter(&mut self, one_off_fen: i64, fen_per_piece: i64) -> Option<()> {
         let job = self.jobs().pop()?;
-        let act =
-            Act { text: "why".into(), amount_fen: one_off_fen, ..Act::new(self.id, Action::Counter, job.id) };
-        let command = Command::Fulfil(Fulfil::Act(act, Default::default()).into()).at_price(fen_per_piece);
-        self.alliance.try_do(operator(), command).ok()?;
+        let act = Act {
+            text: "why".into(),
+            amount_fen: one_off_fen,
+            fen_per_piece,
+            ..Act::new(self.id, Action::Counter, job.id)
+        };
+        self.alliance.try_do(operator(), Command::act(act)).ok()?;
 
         let extra_fen = self.alliance.state.traveller(self.id)?.job(job.id)?.counter.as_ref()?.extra_fen;
         self.act(Action::ApproveCounter, job.id, |act| act.amount_fen = extra_fen.max(0)).unwrap();
@@ -277,9 +287,12 @@ impl Play {
 
     /// The first plant asks for a higher price, and the buyer does not answer.
     pub(super) fn leave_counter_open(&mut self) {
-        let act = Act { text: "why".into(), ..Act::new(self.id, Action::Counter, self.jobs()[0].id) };
-        let command = Command::Fulfil(Fulfil::Act(act, Default::default()).into()).at_price(7000);
-        self.alliance.ok(operator(), command);
+        let act = Act {
+            text: "why".into(),
+            fen_per_piece: 7000,
+            ..Act::new(self.id, Action::Counter, self.jobs()[0].id)
+        };
+        self.alliance.ok(operator(), Command::act(act));
     }
 
     fn decline(&mut self, failure: &mut Option<String>) -> Option<()> {
