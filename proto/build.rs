@@ -66,10 +66,6 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     std::fs::write(out.join("paths.rs"), paths)?;
     std::fs::write(out.join("unary.rs"), unary)?;
 
-    // The type was released with these traits. prost omits them since it gained a list of messages.
-    tonic_prost_build::configure()
-        .bytes(".")
-        .message_attribute(".millpool.v1.PurchaseSummary", "#[derive(Eq, Hash)]")
-        .compile_fds(descriptors)?;
+    tonic_prost_build::configure().bytes(".").compile_fds(descriptors)?;
     Ok(())
 }

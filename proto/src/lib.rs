@@ -7,10 +7,8 @@
 // The field comments of the .proto files become the docs of the generated types.
 #![allow(missing_docs, clippy::all)]
 
-#[doc(hidden)]
 pub mod encoded;
 mod messages;
-#[doc(hidden)]
 pub mod progress;
 
 /// What coordinators keep on disk.
@@ -46,11 +44,9 @@ pub mod web {
 pub const DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"));
 
 /// The same without comments and source positions, so that a short-lived program decodes it sooner.
-#[doc(hidden)]
 pub const BARE_DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/bare_descriptors.bin"));
 
 /// The import path and text of each file that clients need.
-#[doc(hidden)]
 pub static PUBLIC_SCHEMA: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/schema.rs"));
 
 /// What the text form of a [`v1::JoinToken`] begins with.
@@ -64,7 +60,6 @@ pub mod path {
 
 /// An order's line in its buyer's own lists. The id of a quotation's line or a purchase's row, such as
 /// `Q20261231-001/2`, is none.
-#[doc(hidden)]
 pub fn own_line(line: &str) -> &str {
     let shape: String = line.chars().filter(|c| !c.is_ascii_digit()).collect();
     let is_generated = matches!(shape.as_str(), "Q-/" | "P-/") && line.find('-') == Some(9);

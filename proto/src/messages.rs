@@ -32,15 +32,14 @@ impl TypedMessage {
 
 fn write(name: &str, arg: &Arg) -> MessageArgument {
     let value = match arg {
-        Arg::Number(number) => Some(Value::Number(*number)),
-        Arg::Text(text) => Some(Value::Text(text.clone())),
-        Arg::Message(message) => Some(Value::Message(message.into())),
+        Arg::Number(number) => Value::Number(*number),
+        Arg::Text(text) => Value::Text(text.clone()),
+        Arg::Message(message) => Value::Message(message.into()),
         Arg::List(items) => {
-            Some(Value::List(MessageList { items: items.iter().map(|item| write("", item)).collect() }))
+            Value::List(MessageList { items: items.iter().map(|item| write("", item)).collect() })
         }
-        _ => None,
     };
-    MessageArgument { name: name.to_owned(), value }
+    MessageArgument { name: name.to_owned(), value: Some(value) }
 }
 
 fn read(arg: &MessageArgument, depth: usize) -> Option<Arg> {

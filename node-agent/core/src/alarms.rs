@@ -19,7 +19,6 @@ const NAMES_BYTES_MAX: usize = 200;
 
 /// Why a machine is signalled as blocked.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Blockage {
     /// The signals that say so.
     alarms: BTreeSet<String>,
@@ -144,7 +143,7 @@ impl Alarms {
         }
 
         let names = Vec::from_iter(self.harmless.iter().map(String::as_str)).join(", ");
-        Some(Fault::typed(
+        Some(Fault::new(
             "alarm_disregarded",
             msg!(
                 "agent-alarm-disregarded",

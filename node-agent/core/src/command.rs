@@ -1,10 +1,9 @@
 //! Commands that remote operation passes to an adapter, and their outcomes.
 
-pub use crate::verb::Verb;
-
 use crate::interlock::Interlock;
 use crate::program::Pinned;
-use millpool_messages::msg;
+use crate::verb::Verb;
+use millpool_messages::{Message, msg};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
@@ -13,11 +12,11 @@ pub trait Admission: std::fmt::Debug + Send + Sync {
     /// The session's epoch and the command's number.
     fn id(&self) -> (u64, u32);
     /// Whether the command may still be executed, or why not.
-    fn check(&self) -> Result<(), String>;
+    fn check(&self) -> Result<(), Message>;
     /// Whether the plant has to consent.
     fn needs_consent(&self) -> bool;
     /// Who consents, if anyone does.
-    fn consent(&self) -> Option<String>;
+    fn consent(&self) -> Option<Message>;
 }
 
 /// An admitted command.
@@ -43,12 +42,11 @@ impl Permit {
     }
 
     /// Checks that the permit is still valid.
-    pub fn check(&self) -> Result<(), String> {
+    pub fn check(&self) -> Result<(), Message> {
         match self {
             Self::Command(command) => command.0.check(),
             Self::Own { deadline } if Instant::now() > *deadline => {
-                Err(msg!("remote-will-retry", "the deadline passed; the command will be retried")
-                    .into_sentence())
+                Err(msg!("remote-will-retry", "the deadline passed; the command will be retried"))
             }
             Self::Own { .. } => Ok(()),
         }
@@ -60,7 +58,7 @@ impl Permit {
     }
 
     /// Who consents, if anyone does.
-    pub fn consent(&self) -> Option<String> {
+    pub fn consent(&self) -> Option<Message> {
         match self {
             Self::Command(command) => command.0.consent(),
             Self::Own { .. } => None,
@@ -134,7 +132,7 @@ pub struct Answer {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CommandOutcome {
     /// The machine was not called, for this reason.
-    NotAsked(String),
+    NotAsked(Message),
     /// The machine answered with a return status: the bits of ISA-95 job control, and what they mean.
     Answered {
         /// Whether it says that it is done.
@@ -142,27 +140,21 @@ pub enum CommandOutcome {
         /// The bits.
         status: u64,
         /// Their meaning.
-        words: String,
+        words: Message,
     },
     /// The agent completed it without calling the machine.
-    Done(String),
+    Done(Message),
     /// The machine rejected the call.
-    Rejected(String),
+    Rejected(Message),
     /// Nothing is left to revoke or clear: the start permission was used, or the job is gone.
-    Spent(String),
+    Spent(Message),
     /// The machine was called and did not respond.
-    NoAnswer(String),
+    NoAnswer(Message),
 }
 
 impl Answer {
     /// The machine was not asked.
-    pub fn not_asked(why: impl Into<String>) -> Self {
-        Self { interlocks: Vec::new(), came: CommandOutcome::NotAsked(why.into()) }
+    pub fn not_asked(why: Message) -> Self {
+        Self { interlocks: Vec::new(), came: CommandOutcome::NotAsked(why) }
     }
 }
-
-#[doc(hidden)]
-pub use MachineCommand as Bid;
-
-#[doc(hidden)]
-pub use CommandOutcome as Came;

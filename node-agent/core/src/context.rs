@@ -27,7 +27,7 @@ const PROGRAM_LENGTH_MAX: usize = 200;
 /// A state that stays unknown for this long while data arrives is a fault, ms.
 const UNKNOWN_MAX_MS: i64 = 30_000;
 /// Maximum queued manual reports, and queued commands, per adapter.
-pub const WORDS_MAX: usize = 16;
+pub(crate) const WORDS_MAX: usize = 16;
 
 /// A running adapter. Boxed, so that it is compiled once, in its own crate.
 pub type Running = futures::future::BoxFuture<'static, Result<(), OutboxError>>;
@@ -107,11 +107,6 @@ impl AdapterContext {
             Some(request) => request,
             None => std::future::pending().await,
         }
-    }
-
-    #[doc(hidden)]
-    pub async fn said(&mut self) -> ReportRequest {
-        self.next_report().await
     }
 
     /// Appends a machine's events to the outbox, atomically with the checkpoint that follows them.
@@ -282,16 +277,6 @@ impl<W: Watched> Monitor<W> {
         Ok(())
     }
 
-    #[doc(hidden)]
-    pub async fn tell(
-        &mut self,
-        events: Vec<MachineEvent>,
-        sight: Visibility,
-        context: &AdapterContext,
-    ) -> Result<(), OutboxError> {
-        self.record(events, sight, context).await
-    }
-
     fn faults(&mut self, sight: Visibility, now_ms: i64) -> Vec<Fault> {
         let is_unknown = sight == Visibility::Seen && self.watch.history().state() == MachineState::Unknown;
         self.unknown_since_ms = is_unknown.then(|| self.unknown_since_ms.unwrap_or(now_ms));
@@ -345,25 +330,10 @@ impl<W: Watched> Monitor<W> {
         Ok(())
     }
 
-    #[doc(hidden)]
-    pub async fn hear(
-        &mut self,
-        request: ReportRequest,
-        sight: Visibility,
-        context: &AdapterContext,
-    ) -> Result<(), OutboxError> {
-        self.apply_report(request, sight, context).await
-    }
-
-    /// Reports a connection failure as the machine's fault.
-    pub fn show(&self, trouble: &dyn std::fmt::Display, context: &AdapterContext) {
-        self.show_fault(Fault::no_connection(trouble), context);
-    }
-
     /// Shows the fault that keeps the machine from being read.
     pub fn show_fault(&self, fault: Fault, context: &AdapterContext) {
         recording::note(|| recording::Entry::Fault(fault.clone()));
-        tracing::warn!(machine = self.id, why = fault.message, "cannot read the machine");
+        tracing::warn!(machine = self.id, why = fault.message.english(), "cannot read the machine");
         metrics::counter!("millpool_agent_adapter_troubles_total", "machine" => self.id.clone()).increment(1);
         context.health.machine(&self.id, |report| {
             report.adapter_state = "reconnecting".to_owned();
@@ -371,12 +341,3 @@ impl<W: Watched> Monitor<W> {
         });
     }
 }
-
-#[doc(hidden)]
-pub use AdapterContext as Shop;
-#[doc(hidden)]
-pub use AdapterSenders as Ways;
-#[doc(hidden)]
-pub use Monitor as Post;
-#[doc(hidden)]
-pub use Visibility as Sight;

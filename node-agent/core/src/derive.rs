@@ -12,6 +12,7 @@ use crate::event::MachineEvent;
 use crate::history::MOMENT_MS;
 use crate::job::{Listed, Observation};
 use crate::state_rules::StateRules;
+use millpool_messages::Message;
 use millpool_proto::v1::MachineState;
 use std::borrow::Cow;
 
@@ -26,11 +27,10 @@ pub trait Source: Watched {
         true
     }
     /// Active alarms, as the reason for downtime.
-    fn alarms(&self) -> String {
-        String::new()
+    fn alarms(&self) -> Option<Message> {
+        None
     }
     /// Why the protocol's own signals say blocked.
-    #[doc(hidden)]
     fn blockage(&self) -> Blockage {
         Blockage::new(["state".to_owned()], MachineState::Unknown)
     }
@@ -122,7 +122,7 @@ impl<'a, S: Source> Batch<'a, S> {
     pub fn finish(mut self, until_ms: i64) -> Vec<MachineEvent> {
         self.apply_rules(until_ms);
         let alarms = self.source.alarms();
-        self.source.history_mut().pass_time(until_ms, &alarms, &mut self.events);
+        self.source.history_mut().pass_time(until_ms, alarms.as_ref(), &mut self.events);
         self.source.readings_mut().pass_time(until_ms);
         self.source.history_mut().seen(until_ms);
         self.events
@@ -170,7 +170,7 @@ impl<'a, S: Source> Batch<'a, S> {
         }
         match jobs {
             Some(_) => history.settle_jobs(at_ms, state, &measurements, jobs, &mut self.events),
-            None => history.settle(at_ms, state, &measurements, &alarms, &mut self.events),
+            None => history.settle(at_ms, state, &measurements, alarms.as_ref(), &mut self.events),
         }
         self.source.note(at_ms);
     }

@@ -6,7 +6,6 @@
 use crate::environment::Environment;
 use crate::fault::Fault;
 use crate::os;
-use crate::text::nested;
 use crate::versioned::{self, Unreadable};
 use millpool_messages::msg;
 use millpool_proto::v1::{DispatchItem, DispatchList, PlannedChangeover};
@@ -20,14 +19,14 @@ use tokio::sync::watch;
 /// Most items of a list that is accepted.
 pub const ITEMS_MAX: usize = 20_000;
 /// Latest time on a list that is accepted: the end of the year 9999.
-pub const TIME_S_MAX: i64 = 253_402_300_799;
+pub(crate) const TIME_S_MAX: i64 = 253_402_300_799;
 /// Largest list that is received, or read back from its file.
 pub const BYTES_MAX: usize = 16 << 20;
 
 /// Code of the fault that is shown from an unreadable list file until the next list arrives.
-pub const UNREADABLE: &str = "dispatch_list_unreadable";
+pub(crate) const UNREADABLE: &str = "dispatch_list_unreadable";
 
-/// Pieces that reach an operation. Older coordinators omit this, and the ordered quantity applies.
+/// Pieces that reach an operation. A stored list may lack this, and then the ordered quantity applies.
 pub fn pieces(item: &DispatchItem) -> u32 {
     if item.pieces == 0 { item.quantity } else { item.pieces }
 }
@@ -172,14 +171,12 @@ impl Dispatch {
                     "agent-list-moved",
                     "the stored dispatch list was moved to {path}: {what}",
                     path = aside.display(),
-                    what = nested(&what)
-                )
-                .into_sentence();
+                    what = what.message()
+                );
                 let remedy = msg!(
                     "agent-list-remedy",
                     "connect the agent to the coordinator, which sends the list again"
-                )
-                .into_sentence();
+                );
                 fault = Some(Fault::new(UNREADABLE, message, remedy));
                 os::busy::rename(&path, &aside).map_err(io("rename", &path))?;
                 StoredList::default()
@@ -271,13 +268,13 @@ fn read(path: &Path) -> Result<Found, DispatchError> {
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(Found::Nothing),
         Err(error) => return Err(io("read", path)(error)),
         Ok(metadata) if metadata.len() > BYTES_MAX as u64 => {
-            return Ok(damaged(msg!("agent-too-large", "it is too large").into_sentence()));
+            return Ok(damaged(msg!("agent-too-large", "it is too large")));
         }
         Ok(_) => {}
     }
     let bytes = os::busy::retry(|| std::fs::read(path)).map_err(io("read", path))?;
     let Ok(kept) = StoredList::decode(bytes.as_slice()) else {
-        return Ok(damaged(msg!("agent-undecodable", "it cannot be decoded").into_sentence()));
+        return Ok(damaged(msg!("agent-undecodable", "it cannot be decoded")));
     };
     if let Err(newer) = versioned::check(kept.version) {
         return Ok(Found::Damaged(newer));
@@ -286,7 +283,7 @@ fn read(path: &Path) -> Result<Found, DispatchError> {
     Ok(if sum == Some(kept.checksum) {
         Found::Kept(kept)
     } else {
-        damaged(msg!("agent-checksum", "its checksum does not match").into_sentence())
+        damaged(msg!("agent-checksum", "its checksum does not match"))
     })
 }
 
@@ -305,9 +302,6 @@ fn io(doing: &'static str, path: &Path) -> impl FnOnce(std::io::Error) -> Dispat
     let path = path.to_owned();
     move |source| DispatchError::Io { doing, path, source }
 }
-
-#[doc(hidden)]
-pub use StoredList as Kept;
 
 #[cfg(test)]
 mod tests {

@@ -8,7 +8,7 @@
 use crate::event::MachineEvent;
 use crate::manual_report::{AHEAD_MAX_MS, ReportError, checked_reason, stamp};
 use crate::text::{cut, typed};
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{MachineDown, MachineState, MachineUp};
 use serde::{Deserialize, Serialize};
@@ -19,10 +19,12 @@ const AGAIN_MS: i64 = 4 * 3_600_000;
 /// can wait. It also applies to a shorter fault before the machine was switched off, because many shifts end with the
 /// emergency stop.
 const LONGER_MS: i64 = 30 * 60_000;
+/// Longest reason that is taken from a machine's alarms, bytes.
+const REASON_BYTES_MAX: usize = 200;
 
 /// Decides when a blocked machine counts as down. A fault that clears within minutes is not worth replanning for.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Downtime {
+pub(crate) struct Downtime {
     blocked_since_ms: Option<i64>,
     /// Since when the machine has been off, in maintenance or unreachable.
     #[serde(default)]
@@ -37,6 +39,9 @@ pub struct Downtime {
     /// Why it is down.
     #[serde(default)]
     reason: String,
+    /// The same reason in a form that can be translated, if the agent worded it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    typed_reason: Option<Message>,
     /// When that was last reported.
     #[serde(default)]
     told_ms: i64,
@@ -47,18 +52,13 @@ pub struct Downtime {
 
 impl Downtime {
     /// Whether the machine is down, as far as was reported.
-    pub fn is_down(&self) -> bool {
+    pub(crate) fn is_down(&self) -> bool {
         self.down
     }
 
     /// Whether a person reported the outage, and its end has not passed.
-    pub fn is_manual(&self) -> bool {
+    pub(crate) fn is_manual(&self) -> bool {
         self.by_hand && !self.overdue
-    }
-
-    #[doc(hidden)]
-    pub fn is_said(&self) -> bool {
-        self.is_manual()
     }
 
     /// Records the machine's state at a time.
@@ -66,7 +66,7 @@ impl Downtime {
         &mut self,
         at_ms: i64,
         state: MachineState,
-        why: &str,
+        why: Option<&Message>,
         after_s: u32,
     ) -> Option<MachineEvent> {
         match state {
@@ -87,7 +87,7 @@ impl Downtime {
                 if at_ms - blocked_ms < after_ms {
                     return None;
                 }
-                self.reason = cut(why, 200).to_owned();
+                self.set_reason(why);
                 Some(self.announce(at_ms, None))
             }
             MachineState::Unknown | MachineState::Off | MachineState::Maintenance => {
@@ -99,11 +99,6 @@ impl Downtime {
                 was_down.then_some(MachineEvent { at_ms, what: What::MachineUp(MachineUp {}) })
             }
         }
-    }
-
-    #[doc(hidden)]
-    pub fn tell(&mut self, at_ms: i64, state: MachineState, why: &str, after_s: u32) -> Option<MachineEvent> {
-        self.record(at_ms, state, why, after_s)
     }
 
     /// Repeats the report of a continuing outage before the coordinator assumes that it is over.
@@ -125,27 +120,35 @@ impl Downtime {
         self.blocked_since_ms.is_some_and(|blocked_ms| seen_ms - blocked_ms < LONGER_MS)
     }
 
+    fn set_reason(&mut self, why: Option<&Message>) {
+        self.reason = cut(why.map_or("", Message::english), REASON_BYTES_MAX).to_owned();
+
+        let is_translatable = |why: &&Message| why.english() == self.reason && typed(why).is_some();
+        self.typed_reason = why.filter(is_translatable).map(Message::bare);
+    }
+
     fn announce(&mut self, at_ms: i64, until_ms: Option<i64>) -> MachineEvent {
         (self.down, self.told_ms, self.until_ms) = (true, at_ms, until_ms);
-        let reason = match self.reason.as_str() {
-            "" => msg!("agent-blocked", "blocked; the machine reports no reason").into_sentence(),
-            reason => reason.to_owned(),
+        let (reason, typed_reason) = if self.reason.is_empty() {
+            let blocked = msg!("agent-blocked", "blocked; the machine reports no reason");
+            (blocked.to_string(), typed(&blocked))
+        } else {
+            (self.reason.clone(), self.typed_reason.as_ref().map(Into::into))
         };
         let expected_until_s = until_ms.map_or(0, |until_ms| until_ms / 1000);
-        let down =
-            MachineDown { typed_reason: typed(&reason), reason, expected_until_s, ..MachineDown::default() };
+        let down = MachineDown { reason, typed_reason, expected_until_s, ..MachineDown::default() };
         MachineEvent { at_ms, what: What::MachineDown(down) }
     }
 
     /// Clamps stored times to now.
-    pub fn limit_times(&mut self, now_ms: i64) {
+    pub(crate) fn limit_times(&mut self, now_ms: i64) {
         self.blocked_since_ms = self.blocked_since_ms.map(|since_ms| since_ms.min(now_ms));
         self.silent_since_ms = self.silent_since_ms.map(|since_ms| since_ms.min(now_ms));
         self.told_ms = self.told_ms.min(now_ms);
     }
 
     /// Records a manual report of an outage, or of its new end.
-    pub fn take_down(
+    pub(crate) fn take_down(
         &mut self,
         now_ms: i64,
         reason: &str,
@@ -157,12 +160,13 @@ impl Downtime {
         {
             return Err(ReportError::field("until", stamp(until_ms), "a future time within 90 days"));
         }
-        (self.by_hand, self.overdue, self.reason) = (true, false, reason);
+        (self.by_hand, self.overdue) = (true, false);
+        (self.reason, self.typed_reason) = (reason, None);
         Ok(self.announce(now_ms, until_ms))
     }
 
     /// Records a manual report that the machine is up. If it stays blocked, it soon counts as down again.
-    pub fn bring_up(&mut self, now_ms: i64) -> Result<MachineEvent, ReportError> {
+    pub(crate) fn bring_up(&mut self, now_ms: i64) -> Result<MachineEvent, ReportError> {
         if !self.down {
             return Err(ReportError::NotDown);
         }
@@ -179,26 +183,26 @@ mod tests {
     #[test]
     fn a_long_fault_is_downtime_and_a_short_one_is_not() {
         let mut downtime = Downtime::default();
-        assert_eq!(downtime.record(0, Blocked, "70 feed", 300), None);
-        assert_eq!(downtime.record(299_000, Idle, "", 300), None);
-        assert_eq!(downtime.record(400_000, Blocked, "70 feed", 300), None);
-        let down = downtime.record(700_000, Blocked, "70 feed", 300).unwrap();
+        assert_eq!(downtime.record(0, Blocked, Some(&Message::verbatim("70 feed")), 300), None);
+        assert_eq!(downtime.record(299_000, Idle, None, 300), None);
+        assert_eq!(downtime.record(400_000, Blocked, Some(&Message::verbatim("70 feed")), 300), None);
+        let down = downtime.record(700_000, Blocked, Some(&Message::verbatim("70 feed")), 300).unwrap();
         assert!(matches!(down.what, What::MachineDown(MachineDown { reason, .. }) if reason == "70 feed"));
-        assert_eq!(downtime.record(800_000, Unknown, "", 300), None);
-        assert!(matches!(downtime.record(900_000, Idle, "", 300).unwrap().what, What::MachineUp(_)));
+        assert_eq!(downtime.record(800_000, Unknown, None, 300), None);
+        assert!(matches!(downtime.record(900_000, Idle, None, 300).unwrap().what, What::MachineUp(_)));
     }
 
     #[test]
     fn a_machine_that_is_down_is_not_up_again_by_being_switched_off_or_repaired() {
         let mut downtime = Downtime::default();
-        downtime.record(0, Blocked, "spindle", 300);
-        assert!(downtime.record(300_000, Blocked, "spindle", 300).is_some());
+        downtime.record(0, Blocked, Some(&Message::verbatim("spindle")), 300);
+        assert!(downtime.record(300_000, Blocked, Some(&Message::verbatim("spindle")), 300).is_some());
         for (at_ms, state) in
             [(400_000, Maintenance), (500_000, Off), (600_000, Blocked), (700_000, Maintenance)]
         {
-            assert_eq!(downtime.record(at_ms, state, "", 300), None, "{state:?}");
+            assert_eq!(downtime.record(at_ms, state, None, 300), None, "{state:?}");
         }
-        assert!(matches!(downtime.record(800_000, Idle, "", 300).unwrap().what, What::MachineUp(_)));
+        assert!(matches!(downtime.record(800_000, Idle, None, 300).unwrap().what, What::MachineUp(_)));
     }
 
     #[test]
@@ -208,14 +212,14 @@ mod tests {
             let mut downtime = Downtime::default();
             let told = [(0, Blocked), (100, silent), (200, Blocked), (250, silent), (290, Blocked)];
             for (at_s, state) in told {
-                assert_eq!(downtime.record(at_s * 1000, state, "", 300), None, "{silent:?}, {at_s} s");
+                assert_eq!(downtime.record(at_s * 1000, state, None, 300), None, "{silent:?}, {at_s} s");
             }
-            assert!(downtime.clone().record(300_000, Blocked, "", 300).is_some(), "{silent:?}");
+            assert!(downtime.clone().record(300_000, Blocked, None, 300).is_some(), "{silent:?}");
 
-            assert_eq!(downtime.record(299_000, silent, "", 300), None);
-            assert_eq!(downtime.record(MORNING_MS, Blocked, "", 300), None, "{silent:?}");
-            assert_eq!(downtime.record(MORNING_MS + 299_000, Blocked, "", 300), None, "{silent:?}");
-            assert!(downtime.record(MORNING_MS + 300_000, Blocked, "", 300).is_some(), "{silent:?}");
+            assert_eq!(downtime.record(299_000, silent, None, 300), None);
+            assert_eq!(downtime.record(MORNING_MS, Blocked, None, 300), None, "{silent:?}");
+            assert_eq!(downtime.record(MORNING_MS + 299_000, Blocked, None, 300), None, "{silent:?}");
+            assert!(downtime.record(MORNING_MS + 300_000, Blocked, None, 300).is_some(), "{silent:?}");
         }
     }
 
@@ -228,22 +232,25 @@ mod tests {
         };
         let again = |reason: &str| Some((reason.to_owned(), 0));
         let mut downtime = Downtime::default();
-        assert_eq!(told(downtime.record(0, Blocked, "70 feed", 0)), again("70 feed"));
-        assert_eq!(told(downtime.record(4 * HOUR - 1, Blocked, "", 0)), None);
+        assert_eq!(
+            told(downtime.record(0, Blocked, Some(&Message::verbatim("70 feed")), 0)),
+            again("70 feed")
+        );
+        assert_eq!(told(downtime.record(4 * HOUR - 1, Blocked, None, 0)), None);
         let mut downtime: Downtime = serde_json::from_value(serde_json::to_value(downtime).unwrap()).unwrap();
-        assert_eq!(told(downtime.record(4 * HOUR, Blocked, "", 0)), again("70 feed"));
-        assert_eq!(told(downtime.record(8 * HOUR - 1, Unknown, "", 0)), None);
-        assert_eq!(told(downtime.record(8 * HOUR, Unknown, "", 0)), again("70 feed"));
+        assert_eq!(told(downtime.record(4 * HOUR, Blocked, None, 0)), again("70 feed"));
+        assert_eq!(told(downtime.record(8 * HOUR - 1, Unknown, None, 0)), None);
+        assert_eq!(told(downtime.record(8 * HOUR, Unknown, None, 0)), again("70 feed"));
 
         let mut downtime = Downtime::default();
         downtime.take_down(0, "crash", Some(30 * HOUR)).unwrap();
-        assert_eq!(told(downtime.record(30 * HOUR - 1, Idle, "", 0)), None);
+        assert_eq!(told(downtime.record(30 * HOUR - 1, Idle, None, 0)), None);
         let longer = |end_ms: i64| Some(("crash".to_owned(), end_ms / 1000));
-        assert_eq!(told(downtime.record(30 * HOUR, Idle, "", 0)), longer(30 * HOUR + HOUR / 2));
-        assert_eq!(told(downtime.record(30 * HOUR + HOUR / 2 - 1, Idle, "", 0)), None);
-        assert_eq!(told(downtime.record(30 * HOUR + HOUR / 2, Idle, "", 0)), longer(31 * HOUR));
+        assert_eq!(told(downtime.record(30 * HOUR, Idle, None, 0)), longer(30 * HOUR + HOUR / 2));
+        assert_eq!(told(downtime.record(30 * HOUR + HOUR / 2 - 1, Idle, None, 0)), None);
+        assert_eq!(told(downtime.record(30 * HOUR + HOUR / 2, Idle, None, 0)), longer(31 * HOUR));
         downtime.bring_up(35 * HOUR).unwrap();
-        assert_eq!(told(downtime.record(99 * HOUR, Idle, "", 0)), None);
+        assert_eq!(told(downtime.record(99 * HOUR, Idle, None, 0)), None);
     }
 
     /// When it is reported again, h, and until when; 0: nobody knows.
@@ -266,13 +273,13 @@ mod tests {
         ];
         for told in [stop, repair] {
             let mut downtime = Downtime::default();
-            assert!(downtime.record(0, Blocked, "spindle", 0).is_some());
+            assert!(downtime.record(0, Blocked, Some(&Message::verbatim("spindle")), 0).is_some());
             for (at_h, state, until_h) in told {
-                let until_s = match downtime.record((at_h * HOUR as f64) as i64, state, "", 0).map(|h| h.what)
-                {
-                    Some(What::MachineDown(down)) => Some(down.expected_until_s),
-                    _ => None,
-                };
+                let until_s =
+                    match downtime.record((at_h * HOUR as f64) as i64, state, None, 0).map(|h| h.what) {
+                        Some(What::MachineDown(down)) => Some(down.expected_until_s),
+                        _ => None,
+                    };
                 assert_eq!(
                     until_s,
                     until_h.map(|until_h| (until_h * 3_600.0) as i64),
@@ -283,10 +290,26 @@ mod tests {
     }
 
     #[test]
+    fn a_reason_that_the_agent_worded_is_translatable_after_a_restart() {
+        let stop = msg!("agent-emergency-stop", "emergency stop");
+        let mut downtime = Downtime::default();
+        downtime.record(0, Blocked, Some(&stop), 0).unwrap();
+
+        let mut downtime: Downtime = serde_json::from_value(serde_json::to_value(downtime).unwrap()).unwrap();
+        let What::MachineDown(down) = downtime.go_on(AGAIN_MS).unwrap().what else { panic!() };
+        assert_eq!((down.reason.as_str(), down.typed_reason), ("emergency stop", Some((&stop).into())));
+
+        let What::MachineDown(down) = downtime.take_down(AGAIN_MS, "crash", None).unwrap().what else {
+            panic!()
+        };
+        assert_eq!(down.typed_reason, None);
+    }
+
+    #[test]
     fn what_a_person_told_a_former_version_keeps_its_end() {
         let kept = serde_json::json!({ "blocked_since_ms": null, "down": true, "by_hand": true });
         let mut downtime: Downtime = serde_json::from_value(kept).unwrap();
-        assert_eq!(downtime.record(1_800_000_000_000, Idle, "", 300), None);
+        assert_eq!(downtime.record(1_800_000_000_000, Idle, None, 300), None);
         assert!(downtime.bring_up(1_800_000_000_001).is_ok());
     }
 
@@ -295,12 +318,12 @@ mod tests {
         let mut downtime = Downtime::default();
         assert!(downtime.take_down(0, "crash", None).is_ok());
         for (at_ms, state) in [(1, Idle), (2, Producing), (3, Blocked), (900_000, Idle)] {
-            assert_eq!(downtime.record(at_ms, state, "", 300), None, "{state:?}");
+            assert_eq!(downtime.record(at_ms, state, None, 300), None, "{state:?}");
         }
         assert!(matches!(downtime.bring_up(900_001).unwrap().what, What::MachineUp(_)));
         assert_eq!(downtime.bring_up(900_002), Err(ReportError::NotDown));
         // Blocked still: after its time it is down again by itself.
-        assert_eq!(downtime.record(900_003, Blocked, "", 300), None);
-        assert!(downtime.record(1_200_003, Blocked, "", 300).is_some());
+        assert_eq!(downtime.record(900_003, Blocked, None, 300), None);
+        assert!(downtime.record(1_200_003, Blocked, None, 300).is_some());
     }
 }

@@ -37,7 +37,7 @@ impl std::fmt::Debug for Environment {
 
 impl Environment {
     /// Whether files are written on background threads.
-    pub fn has_threads(&self) -> bool {
+    pub(crate) fn has_threads(&self) -> bool {
         matches!(self, Environment::Machine)
     }
 
@@ -58,7 +58,7 @@ impl Environment {
                 (u128::from(rng.next()) << 64 | u128::from(rng.next())).to_le_bytes()
             }
         };
-        bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+        hex::encode(bytes)
     }
 
     /// Runs blocking disk work off the async runtime.
@@ -88,6 +88,3 @@ fn system_id() -> [u8; 16] {
     }
     bytes
 }
-
-#[doc(hidden)]
-pub use Environment as Ground;

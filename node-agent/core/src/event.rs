@@ -66,6 +66,3 @@ pub struct MachineEvent {
     /// What.
     pub what: What,
 }
-
-#[doc(hidden)]
-pub use MachineEvent as Happened;

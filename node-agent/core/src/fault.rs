@@ -13,25 +13,22 @@ pub struct Fault {
     /// A stable name for scripts, e.g. `checkpoint_unreadable`.
     pub code: String,
     /// What is wrong.
-    pub message: String,
+    #[serde(with = "english")]
+    pub message: Message,
     /// What to do about it.
-    pub remedy: String,
+    #[serde(with = "english")]
+    pub remedy: Message,
 }
 
 impl Fault {
     /// A fault with a code, a message and a remedy.
-    pub fn new(code: &str, message: impl Into<String>, remedy: impl Into<String>) -> Self {
-        Self { code: code.to_owned(), message: message.into(), remedy: remedy.into() }
-    }
-
-    /// A fault whose message and remedy can be translated.
-    pub fn typed(code: &str, message: Message, remedy: Message) -> Self {
-        Self::new(code, message.into_sentence(), remedy.into_sentence())
+    pub fn new(code: &str, message: Message, remedy: Message) -> Self {
+        Self { code: code.to_owned(), message, remedy }
     }
 
     /// The source of a setting, e.g. `signals.state`, has no value or one of bad quality.
     pub fn unreadable(setting: &str) -> Self {
-        Self::typed(
+        Self::new(
             "no_value",
             msg!("agent-unreadable", "{setting} has no value, or one of bad quality", setting),
             msg!(
@@ -43,32 +40,27 @@ impl Fault {
     }
 
     /// The connection to a machine failed for this cause.
-    pub fn no_connection(cause: &dyn std::fmt::Display) -> Self {
+    pub fn no_connection(cause: Message) -> Self {
         let remedy = msg!(
             "agent-connection-remedy",
             "check the address, the network and that the server is running; the agent keeps retrying"
-        )
-        .into_sentence();
-        Self::new("no_connection", cause.to_string(), remedy)
+        );
+        Self::new("no_connection", cause, remedy)
     }
 
     /// A TCP connection to `address` could not be opened.
-    #[doc(hidden)]
     pub fn cannot_connect(address: &str, cause: &dyn std::fmt::Display) -> Self {
-        Self::no_connection(
-            &msg!("agent-connect", "cannot connect to {address}: {cause}", address, cause).into_sentence(),
-        )
+        Self::no_connection(msg!("agent-connect", "cannot connect to {address}: {cause}", address, cause))
     }
 
     /// The configuration names something that the machine does not have.
-    pub fn mapping(cause: &dyn std::fmt::Display) -> Self {
+    pub fn mapping(cause: Message) -> Self {
         let remedy = msg!(
             "agent-mapping-remedy",
             "correct the machine's settings and restart the agent; `millpool-node-agent probe \
              URL` shows what the machine offers"
-        )
-        .into_sentence();
-        Self::new("mapping", cause.to_string(), remedy)
+        );
+        Self::new("mapping", cause, remedy)
     }
 
     /// A signal has a value without a meaning.
@@ -78,12 +70,11 @@ impl Fault {
             "{signal} is {value:?}, which is not mapped to a known value",
             signal,
             value = cut(value, VALUE_BYTES_MAX)
-        )
-        .into_sentence();
+        );
         Self::new(
             "unmapped_value",
             message,
-            msg!("agent-unmapped-remedy", "add the value to signals.{signal}.values", signal).into_sentence(),
+            msg!("agent-unmapped-remedy", "add the value to signals.{signal}.values", signal),
         )
     }
 
@@ -93,14 +84,12 @@ impl Fault {
             "agent-mapped-unknown",
             "data arrives, but the present value of {signal} is mapped to \"unknown\"",
             signal
-        )
-        .into_sentence();
+        );
         let remedy = msg!(
             "agent-mapped-unknown-remedy",
             "check the machine, or map the value to its real state in signals.{signal}.values",
             signal
-        )
-        .into_sentence();
+        );
         Self::new("state_unknown", message, remedy)
     }
 
@@ -111,8 +100,7 @@ impl Fault {
             "{signal} is {value:?}, which is not a number",
             signal,
             value = cut(value, VALUE_BYTES_MAX)
-        )
-        .into_sentence();
+        );
         Self::new(
             "not_a_number",
             message,
@@ -120,8 +108,7 @@ impl Fault {
                 "agent-not-a-number-remedy",
                 "map signals.{signal} to a source that holds one number",
                 signal
-            )
-            .into_sentence(),
+            ),
         )
     }
 }
@@ -129,6 +116,20 @@ impl Fault {
 impl std::fmt::Display for Fault {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{}: {}. Remedy: {}", self.code, self.message, self.remedy)
+    }
+}
+
+/// Health reports, the console and recordings hold a message as its English text.
+mod english {
+    use millpool_messages::Message;
+    use serde::{Deserialize as _, Deserializer, Serializer};
+
+    pub(super) fn serialize<S: Serializer>(message: &Message, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(message.english())
+    }
+
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Message, D::Error> {
+        String::deserialize(deserializer).map(Message::verbatim)
     }
 }
 

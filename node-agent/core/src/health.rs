@@ -112,8 +112,8 @@ pub struct Over {
 }
 
 impl Over {
-    /// Whether `item` is this attempt. The next attempt is listed with a later loss or, by older coordinators that send
-    /// none, with a later start.
+    /// Whether `item` is this attempt. The next attempt is listed with a later loss or, if the list names no
+    /// loss, with a later start.
     pub fn is(&self, item: &DispatchItem) -> bool {
         let begins_after = |lost_ms: i64| item.lost_s == 0 && item.start_s.saturating_mul(1000) > lost_ms;
         self.booking_id == item.booking_id
@@ -131,9 +131,9 @@ impl MachineReport {
             tracing::error!(
                 machine = machine_id,
                 code = fault.code,
-                remedy = fault.remedy,
+                remedy = fault.remedy.english(),
                 "{}",
-                printable(&fault.message)
+                printable(fault.message.english())
             );
         }
         let texts: Vec<_> = faults.iter().map(Fault::to_string).collect();
@@ -143,7 +143,7 @@ impl MachineReport {
 
     /// Records why the machine is not read. `trouble` is then this fault's message alone.
     pub fn set_not_read(&mut self, machine_id: &str, fault: Fault) {
-        let message = fault.message.clone();
+        let message = fault.message.to_string();
         self.set_faults(machine_id, vec![fault]);
         self.trouble = Some(message);
     }
@@ -275,7 +275,7 @@ impl Health {
         tracing::error!(
             plant = report.plant_id,
             code = fault.code,
-            remedy = fault.remedy,
+            remedy = fault.remedy.english(),
             "{}",
             fault.message
         );
@@ -291,7 +291,7 @@ impl Health {
     }
 
     /// Sets the state of the sample store.
-    pub fn set_samples(&self, samples: SamplesReport) {
+    pub(crate) fn set_samples(&self, samples: SamplesReport) {
         self.lock().samples = Some(samples);
     }
 

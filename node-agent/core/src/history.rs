@@ -10,11 +10,12 @@ use crate::downtime::Downtime;
 use crate::event::{MachineEvent, Power, Time};
 use crate::fault::Fault;
 use crate::health::Over;
-use crate::job::by_hand::DoneByHand;
-use crate::job::{self, Follower, Listed, Observation};
+use crate::job::by_hand::ManualFinish;
+use crate::job::{self, JobTracker, Listed, Observation};
 use crate::manual_report::{ManualReport, ReportError};
 use crate::text::cut;
 use crate::timestamps::Timestamps;
+use millpool_messages::Message;
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{DispatchItem, EvidenceGap, MachineState, StateChanged};
 use serde::{Deserialize, Serialize};
@@ -80,7 +81,7 @@ pub struct History {
     /// Since when data has arrived without a usable state.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     unreadable_since_ms: Option<i64>,
-    follower: Follower,
+    follower: JobTracker,
     downtime: Downtime,
     #[serde(default)]
     alarms: Alarms,
@@ -100,23 +101,18 @@ impl History {
     }
 
     /// The state before the machine was last blocked.
-    pub fn state_before_blocked(&self) -> MachineState {
+    pub(crate) fn state_before_blocked(&self) -> MachineState {
         MachineState::try_from(self.before_blocked).unwrap_or(MachineState::Unknown)
     }
 
     /// Whether the machine has been reported down.
-    pub fn is_down(&self) -> bool {
+    pub(crate) fn is_down(&self) -> bool {
         self.downtime.is_down()
     }
 
     /// The time of the last observation or state change, ms since the Unix epoch.
     pub fn last_event_ms(&self) -> i64 {
         self.told_ms
-    }
-
-    #[doc(hidden)]
-    pub fn told_ms(&self) -> i64 {
-        self.last_event_ms()
     }
 
     /// The current operation.
@@ -130,7 +126,7 @@ impl History {
     }
 
     /// The last implausible count, if it is recent.
-    pub fn count_fault(&self) -> Option<Fault> {
+    pub(crate) fn count_fault(&self) -> Option<Fault> {
         self.follower.count_fault()
     }
 
@@ -155,7 +151,6 @@ impl History {
     }
 
     /// The time of a signal's change that arrives now; none if its timestamp is too old to be true.
-    #[doc(hidden)]
     pub fn time_of_change(
         &mut self,
         signal: &str,
@@ -190,7 +185,12 @@ impl History {
         let (state, work) = self.alarms.judge(at_ms, blockage, counter);
         if let Some(work) = work {
             // The machine is reported up before its operation starts.
-            events.extend(self.downtime.record(at_ms, MachineState::Producing, "", self.rules.down_after_s));
+            events.extend(self.downtime.record(
+                at_ms,
+                MachineState::Producing,
+                None,
+                self.rules.down_after_s,
+            ));
 
             let options = self.options();
             events.extend(self.follower.catch_up(at_ms, work, &options));
@@ -215,13 +215,13 @@ impl History {
             self.set_machine_state(self.seen_ms, MachineState::Unknown, &mut events);
             self.alarms.clear(MachineState::Unknown);
             let after_s = self.rules.down_after_s;
-            events.extend(self.downtime.record(self.seen_ms, MachineState::Unknown, "", after_s));
+            events.extend(self.downtime.record(self.seen_ms, MachineState::Unknown, None, after_s));
         }
         events
     }
 
     /// The machine is not seen, and time passes: it may still be down.
-    pub fn stay_down(&mut self, now_ms: i64) -> Option<MachineEvent> {
+    pub(crate) fn stay_down(&mut self, now_ms: i64) -> Option<MachineEvent> {
         self.downtime.go_on(now_ms)
     }
 
@@ -236,7 +236,7 @@ impl History {
         at_ms: i64,
         state: MachineState,
         observed: &[Observation],
-        faults: &str,
+        alarms: Option<&Message>,
         events: &mut Vec<MachineEvent>,
     ) {
         let at_ms = at_ms.max(self.told_ms);
@@ -245,13 +245,13 @@ impl History {
             self.record(at_ms, *observed, events);
         }
         self.told_ms = at_ms;
-        self.pass_time(at_ms, faults, events);
+        self.pass_time(at_ms, alarms, events);
         self.follower.set_may_cut_while_blocked(self.alarms.may_hide_production());
     }
 
     /// As [`History::settle`], with the machine's new job list, if given. The list is set first, because the activity may
     /// belong to one of its jobs, and followed last, so that the last piece is counted before its job ends.
-    pub fn settle_jobs(
+    pub(crate) fn settle_jobs(
         &mut self,
         at_ms: i64,
         state: MachineState,
@@ -263,7 +263,7 @@ impl History {
         if let Some(jobs) = jobs {
             self.follower.set_jobs(jobs);
         }
-        self.settle(at_ms, state, observed, "", events);
+        self.settle(at_ms, state, observed, None, events);
         if jobs.is_some() {
             let options = self.options();
             events.extend(self.follower.follow_jobs(self.told_ms, &options));
@@ -277,7 +277,7 @@ impl History {
 
     /// Clamps stored times to now; otherwise a plant or machine clock that was ahead would delay all later events. A
     /// clock that has not been set, as after a start without a battery, is ignored.
-    pub fn limit_times(&mut self, now_ms: i64) {
+    pub(crate) fn limit_times(&mut self, now_ms: i64) {
         if now_ms < CLOCKS_ARE_SET_MS && self.told_ms >= CLOCKS_ARE_SET_MS {
             return;
         }
@@ -310,7 +310,7 @@ impl History {
             }
             ManualReport::Finish { good, scrapped, energy_wh, at_ms, .. } => {
                 let done =
-                    DoneByHand { good: *good, scrapped: *scrapped, energy_wh: *energy_wh, at_ms: *at_ms };
+                    ManualFinish { good: *good, scrapped: *scrapped, energy_wh: *energy_wh, at_ms: *at_ms };
                 self.follower.finish_by_hand(now_ms, &done, events)
             }
             ManualReport::Scrap { operation, reason, at_ms } => {
@@ -327,28 +327,18 @@ impl History {
         }
     }
 
-    #[doc(hidden)]
-    pub fn hear(
-        &mut self,
-        now_ms: i64,
-        word: &ManualReport,
-        events: &mut Vec<MachineEvent>,
-    ) -> Result<String, ReportError> {
-        self.apply_report(now_ms, word, events)
-    }
-
     /// Sets the state of a manually reported machine.
-    pub fn turn_to(&mut self, now_ms: i64, state: MachineState, events: &mut Vec<MachineEvent>) {
+    pub(crate) fn turn_to(&mut self, now_ms: i64, state: MachineState, events: &mut Vec<MachineEvent>) {
         self.set_machine_state(now_ms, state, events);
         self.seen(now_ms);
     }
 
     /// Advances time without an observation. Values in transit may be slightly older, and keep their own times.
-    pub fn pass_time(&mut self, now_ms: i64, faults: &str, events: &mut Vec<MachineEvent>) {
+    pub fn pass_time(&mut self, now_ms: i64, alarms: Option<&Message>, events: &mut Vec<MachineEvent>) {
         self.record(now_ms, Observation::Time, events);
 
         let state = if self.alarms.is_refuted(now_ms) { MachineState::Producing } else { self.state() };
-        events.extend(self.downtime.record(now_ms, state, faults, self.rules.down_after_s));
+        events.extend(self.downtime.record(now_ms, state, alarms, self.rules.down_after_s));
     }
 
     /// Reports a gap from when the machine was last seen until now.
@@ -379,7 +369,7 @@ impl History {
     }
 
     /// Prepares for a reading of a counter that wraps to zero at `range`.
-    pub fn allow_wrap(&mut self, reading: Observation, range: f64) {
+    pub(crate) fn allow_wrap(&mut self, reading: Observation, range: f64) {
         self.follower.allow_wrap(reading, range);
     }
 
@@ -434,7 +424,7 @@ mod tests {
         let mut events = Vec::new();
         let mut see = |history: &mut History, minute, count: f64| {
             let observed = [Observation::Count(count)];
-            history.settle(at(minute), MachineState::Producing, &observed, "", &mut events);
+            history.settle(at(minute), MachineState::Producing, &observed, None, &mut events);
         };
         see(&mut history, 0, 0.0);
         see(&mut history, 100, 5.0);
@@ -461,14 +451,14 @@ mod tests {
         const MORNING_MS: i64 = EVENING_MS + 13 * 3_600_000;
         let mut history = History::default();
         let mut events = Vec::new();
-        history.settle(EVENING_MS, MachineState::Blocked, &[], "stop", &mut events);
+        history.settle(EVENING_MS, MachineState::Blocked, &[], Some(&Message::verbatim("stop")), &mut events);
         history.seen(EVENING_MS + 60_000);
         events.extend(history.lose());
         history.find();
-        history.settle(MORNING_MS, MachineState::Blocked, &[], "stop", &mut events);
+        history.settle(MORNING_MS, MachineState::Blocked, &[], Some(&Message::verbatim("stop")), &mut events);
         let is_down = |event: &MachineEvent| matches!(event.what, What::MachineDown(_));
         assert!(!events.iter().any(is_down), "{events:?}");
-        history.pass_time(MORNING_MS + 300_000, "stop", &mut events);
+        history.pass_time(MORNING_MS + 300_000, Some(&Message::verbatim("stop")), &mut events);
         assert!(events.iter().any(is_down), "it has been blocked since");
     }
 }

@@ -24,7 +24,7 @@ pub struct Interlock {
     /// Whether it lets the command pass.
     pub holds: bool,
     /// What was seen, as text.
-    pub seen: String,
+    pub seen: Message,
 }
 
 /// The machine, as it was just read.
@@ -49,42 +49,25 @@ pub struct Fitness {
 /// Checks that a job's program is the released one. Any other program is the plant's own, and is recorded as such.
 pub async fn program(pinned: Option<&Pinned>) -> Interlock {
     let (holds, seen) = match pinned {
-        None => (true, msg!("remote-plant-program", "the plant's own program").into_sentence()),
+        None => (true, msg!("remote-plant-program", "the plant's own program")),
         // The machine's other commands, including stops, wait behind this read.
         Some(pinned) => match tokio::time::timeout(PROGRAM_READ_MAX, pinned.check()).await {
-            Ok(Ok(())) => (true, pinned.program.to_string()),
+            Ok(Ok(())) => (true, Message::verbatim(&pinned.program)),
             Ok(Err(why)) => (false, why),
             Err(_) => (
                 false,
-                msg!("remote-program-read-timeout", "reading {name} timed out", name = pinned.program.name)
-                    .into_sentence(),
+                msg!("remote-program-read-timeout", "reading {name} timed out", name = pinned.program.name),
             ),
         },
     };
     Interlock { name: "program", holds, seen }
 }
 
-impl Interlock {
-    /// The observation as a message. A single word depends on the interlock: an open door differs from an open job.
-    pub fn observation(&self) -> Message {
-        let word = &self.seen;
-        match self.name {
-            _ if word.contains(' ') => Message::of_sentence(word),
-            "door" => msg!("remote-door-state", "{word}", word),
-            "job" => msg!("remote-job-state", "{word}", word),
-            _ => msg!("remote-machine-state", "{word}", word),
-        }
-    }
-}
-
 /// Why a command is refused, if one of its interlocks does not hold.
-pub fn refusal(interlocks: &[Interlock]) -> Option<String> {
+pub fn refusal(interlocks: &[Interlock]) -> Option<Message> {
     let open = interlocks.iter().find(|lock| !lock.holds)?;
-    let (name, seen) = (open.name, open.observation());
-    Some(
-        msg!("remote-interlock-open", "interlock {name:?} is not satisfied: {seen}", name, seen)
-            .into_sentence(),
-    )
+    let (name, seen) = (open.name, &open.seen);
+    Some(msg!("remote-interlock-open", "interlock {name:?} is not satisfied: {seen}", name, seen))
 }
 
 impl Fitness {
@@ -100,7 +83,7 @@ pub fn check(verb: Verb, job: &str, fitness: &Fitness) -> Vec<Interlock> {
     if !verb.is_interlocked() {
         return Vec::new();
     }
-    let lock = |name, holds, seen: String| Interlock { name, holds, seen };
+    let lock = |name, holds, seen| Interlock { name, holds, seen };
     let Fitness { age, state, door_closed, door_unreadable, mode_unfit, faults_unseen, jobs } = fitness;
     let own = jobs.iter().flatten().find(|listed| listed.id == job).map(|listed| listed.standing);
     let ready = match verb {
@@ -110,15 +93,14 @@ pub fn check(verb: Verb, job: &str, fitness: &Fitness) -> Vec<Interlock> {
     };
     let standing = match own {
         None if jobs.is_none() => {
-            msg!("remote-jobs-unreadable", "the machine's job list cannot be read").into_sentence()
+            msg!("remote-jobs-unreadable", "the machine's job list cannot be read")
         }
-        None => msg!("remote-job-unlisted", "not in the machine's job list").into_sentence(),
+        None => msg!("remote-job-unlisted", "not in the machine's job list"),
         Some(Standing::Due) => msg!(
             "remote-job-may-start",
             "the machine may start it at any moment; use revoke-start to prevent that"
-        )
-        .into_sentence(),
-        Some(own) => format!("{own:?}").to_lowercase(),
+        ),
+        Some(own) => msg!("remote-job-state", "{word}", word = format!("{own:?}").to_lowercase()),
     };
     let on_list = lock("job", ready, standing);
     if verb == Verb::Update {
@@ -129,33 +111,32 @@ pub fn check(verb: Verb, job: &str, fitness: &Fitness) -> Vec<Interlock> {
         Verb::Start => *state == MachineState::Idle,
         _ => matches!(state, MachineState::Idle | MachineState::Held),
     };
-    let words = format!("{state:?}").to_lowercase();
+    let words = msg!("remote-machine-state", "{word}", word = format!("{state:?}").to_lowercase());
     let mode = match state {
-        _ if *mode_unfit => (
-            false,
-            msg!("remote-not-automatic", "not automatic, or not reported by the machine").into_sentence(),
-        ),
+        _ if *mode_unfit => {
+            (false, msg!("remote-not-automatic", "not automatic, or not reported by the machine"))
+        }
         MachineState::Unknown | MachineState::Off | MachineState::Setup | MachineState::Maintenance => {
             (false, words.clone())
         }
         _ => (true, words.clone()),
     };
     let fault = match faults_unseen {
-        true => (false, msg!("remote-not-reported", "not reported by the machine").into_sentence()),
+        true => (false, msg!("remote-not-reported", "not reported by the machine")),
         false => (*state != MachineState::Blocked, words.clone()),
     };
+    let door_state = |word: &str| msg!("remote-door-state", "{word}", word);
     let door = match (door_closed, door_unreadable) {
-        (_, true) => (false, msg!("remote-value-unreadable", "its value cannot be read").into_sentence()),
-        (Some(true), _) => (true, "closed".to_owned()),
-        (Some(false), _) => (false, "open".to_owned()),
-        (None, _) => (true, msg!("remote-not-reported", "not reported by the machine").into_sentence()),
+        (_, true) => (false, msg!("remote-value-unreadable", "its value cannot be read")),
+        (Some(true), _) => (true, door_state("closed")),
+        (Some(false), _) => (false, door_state("open")),
+        (None, _) => (true, msg!("remote-not-reported", "not reported by the machine")),
     };
     vec![
         lock(
             "telemetry",
             *age <= TELEMETRY_AGE_MAX,
-            msg!("remote-telemetry-age", "read within {age_ms} ms", age_ms = age.as_millis() as u64)
-                .into_sentence(),
+            msg!("remote-telemetry-age", "read within {age_ms} ms", age_ms = age.as_millis() as u64),
         ),
         lock("mode", mode.0, mode.1),
         lock("fault", fault.0, fault.1),
@@ -167,16 +148,15 @@ pub fn check(verb: Verb, job: &str, fitness: &Fitness) -> Vec<Interlock> {
             jobs.is_some() && other.is_none(),
             match (jobs, other) {
                 (None, _) => {
-                    msg!("remote-jobs-unreadable", "the machine's job list cannot be read").into_sentence()
+                    msg!("remote-jobs-unreadable", "the machine's job list cannot be read")
                 }
                 // The buyer reads this, so the other job is not named.
                 (_, Some(other)) => msg!(
                     "remote-other-job",
                     "another job is {standing}",
                     standing = format!("{:?}", other.standing).to_lowercase()
-                )
-                .into_sentence(),
-                _ => msg!("remote-no-other-job", "no other job").into_sentence(),
+                ),
+                _ => msg!("remote-no-other-job", "no other job"),
             },
         ),
     ]
@@ -199,7 +179,7 @@ mod tests {
                 jobs,
             };
             let locks = check(Verb::Update, "b/0", &fitness);
-            locks.into_iter().find(|lock| !lock.holds).map(|lock| lock.seen)
+            locks.into_iter().find(|lock| !lock.holds).map(|lock| lock.seen.to_string())
         };
         let listed = |standing| Some(vec![Listed { id: "b/0".to_owned(), standing }]);
         assert_eq!(open(listed(Standing::Open)), None, "whatever else the machine does");

@@ -47,7 +47,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use uncounted::Uncounted;
 
 /// Activity closer together than this is one job.
-pub const MERGED_GAP_MS: i64 = 15 * 60_000;
+pub(crate) const MERGED_GAP_MS: i64 = 15 * 60_000;
 /// Longest pause that counts as planned work, such as reclamping a piece, ms.
 const PAUSE_MAX_MS: i64 = 30 * 60_000;
 /// Maximum delay between a program's stop and the fault that caused it, ms.
@@ -208,12 +208,9 @@ struct Running {
     next_progress_ms: i64,
 }
 
-// The name in release 20c6791.
-pub use JobTracker as Follower;
-
 /// Tracks one machine's jobs. It is stored in the checkpoint.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct JobTracker {
+pub(crate) struct JobTracker {
     #[serde(skip)]
     items: Vec<Item>,
     /// Start and end of the listed changeovers.
@@ -299,9 +296,6 @@ pub(crate) struct HiddenWork {
 
 /// Booking, operation and ordered pieces of what is done.
 type Done = (String, u32, u32);
-
-// The name in release 20c6791.
-pub use Observation as Told;
 
 /// An input to job tracking.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -408,11 +402,6 @@ impl JobTracker {
         events
     }
 
-    #[doc(hidden)]
-    pub fn tell(&mut self, at_ms: i64, observation: Observation, options: &Options) -> Vec<MachineEvent> {
-        self.record(at_ms, observation, options)
-    }
-
     /// The part counter's last reading.
     pub(crate) fn last_count(&self) -> Option<f64> {
         self.last_count
@@ -440,7 +429,7 @@ impl JobTracker {
     }
 
     /// Clamps stored times to now. Times from a fast clock would delay all later events.
-    pub fn limit_times(&mut self, now_ms: i64, options: &Options) {
+    pub(crate) fn limit_times(&mut self, now_ms: i64, options: &Options) {
         self.at_ms = self.at_ms.min(now_ms);
         self.active_since_ms = self.active_since_ms.map(|since_ms| since_ms.min(now_ms));
         self.own_until_ms = self.own_until_ms.map(|until_ms| until_ms.min(now_ms));

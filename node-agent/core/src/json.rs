@@ -120,7 +120,7 @@ pub fn text(json: &Json) -> Option<String> {
 
 /// Decodes a payload. Invalid bytes spoil only their own value.
 pub fn parse(payload: &[u8]) -> Result<Json, serde_json::Error> {
-    serde_json::from_str(String::from_utf8_lossy(payload).trim_start_matches('\u{feff}'))
+    serde_json::from_str(&encoding_rs::UTF_8.decode(payload).0)
 }
 
 /// The selector and value of each scalar field, up to `max`.

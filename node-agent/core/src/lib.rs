@@ -4,14 +4,14 @@
 //! [`context`] stores them in the [`outbox`], with a checkpoint. An adapter knows nothing of the coordinator,
 //! and the session nothing of machines.
 
-#[doc(hidden)]
+pub mod address;
 pub mod alarms;
 pub mod clock;
 pub mod command;
 pub mod context;
 pub mod derive;
 pub mod dispatch;
-pub mod downtime;
+mod downtime;
 pub mod environment;
 pub mod event;
 pub mod fault;
@@ -20,23 +20,18 @@ pub mod history;
 pub mod identity;
 pub mod interlock;
 pub mod job;
-#[doc(hidden)]
 pub mod json;
 pub mod manual;
 pub mod manual_report;
 pub mod mapping;
 pub mod os;
 pub mod outbox;
-#[doc(hidden)]
 pub mod polling;
-#[doc(hidden)]
 pub mod preset;
 pub mod probe;
 pub mod program;
 pub mod protocol;
-#[doc(hidden)]
 pub mod recording;
-#[doc(hidden)]
 pub mod replay;
 pub mod rng;
 pub mod samples;

@@ -31,7 +31,6 @@ pub struct Options {
 /// The manual adapter has no settings.
 #[derive(Clone, Debug, Default, serde::Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Settings {}
 
 impl Protocol for Options {
@@ -173,7 +172,7 @@ pub fn run(
                     take_list(&mut monitor, &mut context);
                     let (now_ms, mut events) = (context.clock.now_ms(), Vec::new());
                     monitor.watch.0.limit_times(now_ms);
-                    monitor.watch.0.pass_time(now_ms, "", &mut events);
+                    monitor.watch.0.pass_time(now_ms, None, &mut events);
                     monitor.watch.rest_without_work(now_ms, &mut events);
                     monitor.watch.note(now_ms);
                     monitor.record(events, Visibility::Told, &context).await?;
@@ -395,7 +394,7 @@ mod tests {
             let (mut watch, mut events) = (watch(), Vec::new());
             let began = ManualReport::Start { operation: None, setup, at_ms: Some(HOUR) };
             hear(&mut watch, HOUR + 30 * MINUTE, began);
-            watch.0.pass_time(HOUR + 45 * MINUTE, "", &mut events);
+            watch.0.pass_time(HOUR + 45 * MINUTE, None, &mut events);
             let [MachineEvent { what: What::OperationProgress(progress), .. }] = &events[..] else {
                 panic!("{events:?}")
             };

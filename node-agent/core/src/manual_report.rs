@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::oneshot;
 
 /// Longest reason that is taken, characters; as in the API.
-pub const REASON_LENGTH_MAX: usize = 200;
+pub(crate) const REASON_LENGTH_MAX: usize = 200;
 /// Furthest back that something may have happened, ms: a week.
-pub const PAST_MAX_MS: i64 = 7 * 24 * 3_600_000;
+pub(crate) const PAST_MAX_MS: i64 = 7 * 24 * 3_600_000;
 /// Furthest ahead that something may be expected, ms: 90 days.
-pub const AHEAD_MAX_MS: i64 = 90 * 24 * 3_600_000;
+pub(crate) const AHEAD_MAX_MS: i64 = 90 * 24 * 3_600_000;
 
 /// One statement about a machine. Times are plant time, ms since the Unix epoch; now, where none is given.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -208,7 +208,7 @@ pub struct ReportRequest {
 }
 
 /// Validates a reported time: within the last week, from `earliest_ms`, and not in the future.
-pub fn checked_time(at_ms: Option<i64>, earliest_ms: i64, now_ms: i64) -> Result<i64, ReportError> {
+pub(crate) fn checked_time(at_ms: Option<i64>, earliest_ms: i64, now_ms: i64) -> Result<i64, ReportError> {
     let Some(at_ms) = at_ms else { return Ok(now_ms) };
     let earliest_ms = earliest_ms.max(now_ms - PAST_MAX_MS);
     if (earliest_ms..=now_ms).contains(&at_ms) {
@@ -218,7 +218,7 @@ pub fn checked_time(at_ms: Option<i64>, earliest_ms: i64, now_ms: i64) -> Result
 }
 
 /// Validates a reason.
-pub fn checked_reason(reason: &str) -> Result<String, ReportError> {
+pub(crate) fn checked_reason(reason: &str) -> Result<String, ReportError> {
     let words: String = reason.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
     let words = words.trim();
     if words.is_empty() || words.chars().count() > REASON_LENGTH_MAX {
@@ -232,17 +232,6 @@ pub fn checked_reason(reason: &str) -> Result<String, ReportError> {
 pub fn stamp(at_ms: i64) -> String {
     instant(at_ms, &TimeZone::system())
 }
-
-#[doc(hidden)]
-pub use ManualReport as Word;
-#[doc(hidden)]
-pub use ReportError as WordError;
-#[doc(hidden)]
-pub use ReportRequest as Said;
-#[doc(hidden)]
-pub use checked_reason as told_reason;
-#[doc(hidden)]
-pub use checked_time as told_time;
 
 #[cfg(test)]
 mod tests {

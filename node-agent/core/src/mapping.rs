@@ -136,7 +136,7 @@ pub fn meters<'a>(signals: impl IntoIterator<Item = (&'a str, &'a SignalTable)>)
 }
 
 /// Every state with its name.
-pub const STATES: [(&str, MachineState); 8] = [
+pub(crate) const STATES: [(&str, MachineState); 8] = [
     ("unknown", MachineState::Unknown),
     ("off", MachineState::Off),
     ("idle", MachineState::Idle),

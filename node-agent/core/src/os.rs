@@ -1,6 +1,5 @@
 //! Every call that depends on the operating system.
 
-#[doc(hidden)]
 pub mod busy;
 #[cfg(unix)]
 mod unix;

@@ -10,8 +10,11 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Sources {
+    /// The source of each signal.
     pub signals: BTreeMap<String, SignalFile>,
+    /// The source of each input of the rules.
     pub inputs: BTreeMap<String, SignalFile>,
+    /// Ordered rules that give the state.
     pub rules: Vec<RuleSetting>,
 }
 

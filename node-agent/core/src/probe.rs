@@ -2,17 +2,18 @@
 //!
 //! The output is TOML whose comments hold the findings, so all of it can be pasted. Nothing is written to the endpoint.
 
+use crate::address::is_loopback;
 use crate::fault::printable;
 use crate::identity::{Identity, Password};
 use std::path::{Path, PathBuf};
+use url::Url;
 
 /// The folder of the OPC UA certificates of a probe without a configuration.
-#[doc(hidden)]
 pub const CERTIFICATES: &str = "millpool-probe-certificates";
 
 /// The arguments of `probe`.
 #[derive(Clone, Debug, Default, clap::Args)]
-pub struct Flags {
+pub struct Request {
     /// http(s)://HOST:PORT for MTConnect, opc.tcp://HOST:PORT for OPC UA, mqtt(s)://HOST:PORT for an MQTT broker,
     /// modbus://HOST:PORT for Modbus TCP, modbus+rtu://HOST:PORT for Modbus RTU over TCP, s7://HOST:PORT for Siemens S7,
     /// or json+http(s)://HOST:PORT/PATH for JSON over HTTP.
@@ -35,15 +36,6 @@ pub struct Flags {
     /// MQTT, Modbus and --record: how many seconds to listen.
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..=86_400))]
     pub seconds: u64,
-}
-
-/// Everything that a protocol needs for a probe.
-#[derive(Clone, Debug, Default, clap::Args)]
-#[non_exhaustive]
-pub struct Request {
-    /// The address and credentials.
-    #[command(flatten)]
-    pub flags: Flags,
     /// MQTT: the keep-alive interval, for a broker that rejects the default of 4 s.
     #[arg(long, value_name = "S", value_parser = clap::value_parser!(u16).range(1..=1200))]
     pub keep_alive_s: Option<u16>,
@@ -76,15 +68,12 @@ pub struct Request {
     pub slot: Option<u8>,
     /// Save what the control sends during --seconds to a new file of at most 64 MiB, for `replay`.
     #[arg(long, value_name = "FILE")]
-    #[doc(hidden)]
     pub record: Option<PathBuf>,
     /// The machine to record, by its id in the configuration or in the output [default: the first found].
     #[arg(long, value_name = "ID", requires = "record")]
-    #[doc(hidden)]
     pub machine: Option<String>,
     /// The configuration file.
     #[arg(skip)]
-    #[doc(hidden)]
     pub config_file: PathBuf,
     /// The configured plants with their folders.
     #[arg(skip)]
@@ -96,7 +85,7 @@ pub fn read(path: &Path) -> Result<Vec<u8>, String> {
     millpool_files::read(path).map_err(|error| format!("{}: {error}", path.display()))
 }
 
-impl Flags {
+impl Request {
     /// The user and password, if given.
     pub fn identity(&self) -> Result<Identity, String> {
         let (Some(name), Some(path)) = (&self.user, &self.password_file) else {
@@ -110,14 +99,16 @@ impl Flags {
 
     /// The authority for a TLS scheme. Without TLS, refuses to send a password to another host.
     pub fn authority(&self) -> Result<Option<Vec<u8>>, String> {
-        let (scheme, rest) = self.url.split_once("://").unwrap_or_default();
+        let url = Url::parse(&self.url).map_err(|error| format!("URL = {:?}: {error}", self.url))?;
+        let scheme = url.scheme();
+
         if scheme.ends_with('s') {
             return read(self.ca_file.as_ref().ok_or(format!("{scheme}:// needs --ca-file"))?).map(Some);
         }
         if self.ca_file.is_some() {
             return Err(format!("--ca-file needs {scheme}s://"));
         }
-        if self.user.is_some() && !rest.split('/').next().is_some_and(crate::settings::is_loopback) {
+        if self.user.is_some() && !is_loopback(&url) {
             return Err(format!(
                 "a password over {scheme}:// would cross the network unencrypted; use {scheme}s://"
             ));
@@ -128,7 +119,6 @@ impl Flags {
 
 /// TOML with findings as comments.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Report {
     /// The output so far.
     pub text: String,
@@ -164,7 +154,7 @@ impl Report {
     }
 
     /// Opens a machine's block, with the access settings of the command line.
-    pub fn machine(&mut self, name: &str, adapter: &str, flags: &Flags) {
+    pub fn machine(&mut self, name: &str, adapter: &str, request: &Request) {
         self.machines += 1;
         let name = name.to_lowercase();
         let words: Vec<_> =
@@ -177,11 +167,11 @@ impl Report {
             "[[agent.machine]]\nid = \"{id}\"  # change this to the machine's id in the registry"
         ));
         self.line(format!("adapter = \"{adapter}\"\n[agent.machine.{adapter}]"));
-        if let Some(user) = &flags.user {
+        if let Some(user) = &request.user {
             self.set("user", user);
         }
-        let ca_file = flags.ca_file.as_ref().filter(|_| adapter != "opcua");
-        for (key, path) in [("password_file", flags.password_file.as_ref()), ("ca_file", ca_file)] {
+        let ca_file = request.ca_file.as_ref().filter(|_| adapter != "opcua");
+        for (key, path) in [("password_file", request.password_file.as_ref()), ("ca_file", ca_file)] {
             if let Some(path) = path {
                 self.set(key, &std::path::absolute(path).unwrap_or_else(|_| path.clone()).to_string_lossy());
             }

@@ -2,7 +2,7 @@
 //! machine's file still matches the released hash.
 
 use crate::environment::Environment;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use sha2::Digest as _;
@@ -58,7 +58,7 @@ impl Sha256 {
 
 impl std::fmt::Display for Sha256 {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+        f.write_str(&hex::encode(self.0))
     }
 }
 
@@ -109,9 +109,6 @@ impl std::fmt::Display for Program {
     }
 }
 
-// The name in release 20c6791.
-pub use RequestedProgram as Wanted;
-
 /// The program requested for a job, with an optional hash.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RequestedProgram {
@@ -129,14 +126,14 @@ pub struct Pinned {
     /// The expected program.
     pub program: Program,
     /// Where its file is read.
-    pub ground: Environment,
+    pub environment: Environment,
 }
 
 impl Pinned {
     /// Verifies the file's hash.
-    pub async fn check(&self) -> Result<(), String> {
+    pub async fn check(&self) -> Result<(), Message> {
         let (path, Program { name, sha256 }) = (self.path.clone(), &self.program);
-        match self.ground.run(move || Sha256::of_file(&path)).await.flatten() {
+        match self.environment.run(move || Sha256::of_file(&path)).await.flatten() {
             Ok(Some(found)) if found == *sha256 => Ok(()),
             Ok(Some(found)) => Err(msg!(
                 "remote-program-changed",
@@ -144,22 +141,16 @@ impl Pinned {
                 name,
                 found,
                 sha256
-            )
-            .into_sentence()),
+            )),
             Ok(None) => {
-                Err(msg!("remote-program-too-large", "{name} is larger than any released program", name)
-                    .into_sentence())
+                Err(msg!("remote-program-too-large", "{name} is larger than any released program", name))
             }
             Err(error) => {
-                Err(msg!("remote-program-unreadable", "{name} cannot be read: {error}", name, error)
-                    .into_sentence())
+                Err(msg!("remote-program-unreadable", "{name} cannot be read: {error}", name, error))
             }
         }
     }
 }
-
-// The name in release 20c6791.
-pub use JobPrograms as Rests;
 
 /// The program of each remotely stored job.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -207,14 +198,13 @@ impl JobPrograms {
     }
 
     /// A job's program. Fails while a change is unresolved.
-    pub fn of(&self, machine_id: &str, job: &str) -> Result<Option<&RequestedProgram>, String> {
+    pub fn of(&self, machine_id: &str, job: &str) -> Result<Option<&RequestedProgram>, Message> {
         let rest = self.0.iter().find(|rest| rest.machine_id == machine_id && rest.job == job);
         match rest {
             Some(rest) if !rest.open.is_empty() => Err(msg!(
                 "remote-program-unknown",
                 "the job's program is unknown; store the job again and wait for the response"
-            )
-            .into_sentence()),
+            )),
             rest => Ok(rest.and_then(|rest| rest.on.as_ref())),
         }
     }

@@ -45,7 +45,6 @@ pub trait Protocol: Sized {
     }
 
     /// Derives the events of a recording, without any connection.
-    #[doc(hidden)]
     fn replay(
         self,
         _context: AdapterContext,
@@ -56,7 +55,7 @@ pub trait Protocol: Sized {
 
     /// Reads an endpoint whose URL has one of the `SCHEMES`, and describes its machines.
     fn probe(request: &Request, _report: &mut Report) -> impl Future<Output = Result<(), String>> + Send {
-        std::future::ready(Err(format!("{} cannot be probed", request.flags.url)))
+        std::future::ready(Err(format!("{} cannot be probed", request.url)))
     }
 }
 
@@ -65,7 +64,6 @@ pub trait Host {
     /// The plant's id and folder.
     fn plant(&self) -> (&str, &Path);
     /// The folder of the OPC UA certificates.
-    #[doc(hidden)]
     fn certificates(&self) -> PathBuf {
         self.plant().1.join("opcua")
     }

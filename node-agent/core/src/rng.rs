@@ -3,6 +3,7 @@
 //! SplitMix64 (Steele, Lea, Flood 2014). The simulated machine draws its fate from it, and retries their
 //! jitter. Nothing secret comes from here.
 
+use backon::{BackoffBuilder as _, ExponentialBackoff, ExponentialBuilder};
 use std::time::Duration;
 
 /// A stream of numbers from a seed.
@@ -57,25 +58,28 @@ impl Rng {
 }
 
 /// Delays between retries: doubling, with jitter, up to a limit.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct Backoff {
-    first: Duration,
-    max: Duration,
-    next: Duration,
+    schedule: ExponentialBuilder,
+    delays: ExponentialBackoff,
     rng: Rng,
 }
 
 impl Backoff {
     /// Delays from `first` to `max`.
-    pub fn new(first: Duration, max: Duration, rng: Rng) -> Self {
-        Self { first, max, next: first, rng }
+    pub fn new(first: Duration, max: Duration, mut rng: Rng) -> Self {
+        // The library's jitter adds up to the whole delay.
+        let schedule = ExponentialBuilder::new()
+            .with_min_delay(first / 2)
+            .with_max_delay(max / 2)
+            .without_max_times()
+            .with_jitter();
+        Self { schedule, delays: schedule.with_jitter_seed(rng.next()).build(), rng }
     }
 
     /// The next delay: somewhere between half of it and all of it.
     pub fn delay(&mut self) -> Duration {
-        let whole = self.next;
-        self.next = (whole * 2).min(self.max);
-        self.jittered(whole)
+        self.delays.next().expect("the attempts are not limited")
     }
 
     /// A delay between half of `whole` and all of it, without doubling.
@@ -86,12 +90,9 @@ impl Backoff {
 
     /// It worked: begin again with the first delay.
     pub fn reset(&mut self) {
-        self.next = self.first;
+        self.delays = self.schedule.with_jitter_seed(self.rng.next()).build();
     }
 }
-
-#[doc(hidden)]
-pub use Rng as Chance;
 
 #[cfg(test)]
 mod tests {

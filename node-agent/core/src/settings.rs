@@ -5,8 +5,7 @@ use crate::fault::Fault;
 use crate::history::Rules;
 use crate::identity::{Identity, Password};
 use crate::mapping::{STATES, SignalFile, SignalTable, state_named};
-use crate::text::nested;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -30,7 +29,6 @@ impl std::fmt::Display for Problem {
 
 /// The problems found so far.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Problems(pub Vec<Problem>);
 
 impl Problems {
@@ -42,7 +40,6 @@ impl Problems {
     }
 
     /// Runs a validation, and returns its result or its problems as text.
-    #[doc(hidden)]
     pub fn checked<T>(validate: impl FnOnce(&mut Self) -> Option<T>) -> Result<T, String> {
         let mut problems = Self::default();
         let valid = validate(&mut problems).filter(|_| problems.0.is_empty());
@@ -79,21 +76,6 @@ impl Problems {
             Err(error) => self.wrong(field, path, &format!("a file that can be read ({error})")),
         }
     }
-}
-
-/// Whether an address has the form `host:port`.
-pub fn is_address(address: &str) -> bool {
-    let bare = address.trim_start_matches("http://").trim_start_matches("https://");
-    let port = |port: &str| port.parse::<u16>().is_ok_and(|port| port > 0);
-    bare.rsplit_once(':')
-        .is_some_and(|(host, digits)| !host.is_empty() && !host.contains('/') && port(digits))
-}
-
-/// Whether an address is on this host.
-pub fn is_loopback(address: &str) -> bool {
-    let bare = address.trim_start_matches("http://").trim_start_matches("https://");
-    let host = bare.rsplit_once(':').map_or(bare, |(host, _)| host).trim_matches(['[', ']']);
-    host == "localhost" || host.parse::<std::net::IpAddr>().is_ok_and(|ip| ip.is_loopback())
 }
 
 /// Checks `user` and `password_file`. `readable` names an unencrypted transport, over which no password is sent.
@@ -214,32 +196,24 @@ pub fn ignored(
         (
             !table.values.is_empty() && !uses_values,
             "values",
-            msg!("agent-ignored-values", "this signal does not support values, or not these translations")
-                .into_sentence(),
+            msg!("agent-ignored-values", "this signal does not support values, or not these translations"),
         ),
         (
             table.scale != 1.0 && !uses_scale,
             "scale",
-            msg!("agent-ignored-scale", "this signal is not a number").into_sentence(),
+            msg!("agent-ignored-scale", "this signal is not a number"),
         ),
         (
             table.unit.is_some() && !uses_unit,
             "unit",
-            msg!("agent-ignored-unit", "a plain MQTT topic carries no unit to check").into_sentence(),
+            msg!("agent-ignored-unit", "a plain MQTT topic carries no unit to check"),
         ),
     ];
-    let fault = |(_, key, why): (bool, &str, String)| {
+    let fault = |(_, key, why): (bool, &str, Message)| {
         Fault::new(
             "setting_ignored",
-            msg!(
-                "agent-ignored",
-                "signals.{signal}.{key} has no effect: {why}",
-                signal,
-                key,
-                why = nested(&why)
-            )
-            .into_sentence(),
-            msg!("agent-ignored-remedy", "remove or correct it").into_sentence(),
+            msg!("agent-ignored", "signals.{signal}.{key} has no effect: {why}", signal, key, why),
+            msg!("agent-ignored-remedy", "remove or correct it"),
         )
     };
     keys.into_iter().filter(|(is_ignored, ..)| *is_ignored).map(fault).collect()

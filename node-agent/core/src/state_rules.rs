@@ -245,7 +245,6 @@ impl StateRules {
     }
 
     /// Whether the control may lack the input with this name.
-    #[doc(hidden)]
     pub fn may_lack(&self, name: &str) -> bool {
         self.absent.iter().any(|input| self.sources[*input].0 == name)
     }
@@ -300,7 +299,6 @@ impl StateRules {
     }
 
     /// A warning if the rules take 0 for a lit lamp, so that the hold time would keep the dark phase of a blink.
-    #[doc(hidden)]
     pub fn polarity_warning(&self) -> Option<Fault> {
         let conditions = self.rules.iter().flat_map(|rule| &rule.when);
         let levels = conditions.filter_map(|(_, condition)| match condition {
@@ -310,7 +308,7 @@ impl StateRules {
         let mut levels = levels.peekable();
         let is_active_low = levels.peek().is_some() && levels.all(|level| level == 0.0);
         (self.hold_ms > 0 && is_active_low).then(|| {
-            Fault::typed(
+            Fault::new(
                 "setting_suspect",
                 msg!("agent-active-low", "the rules test only for false, so hold_ms hides a blinking lamp"),
                 msg!(
@@ -400,7 +398,7 @@ impl StateRules {
             let values: Vec<_> = inputs()
                 .map(|(name, value)| format!("{name} = {}", cut(value.unwrap_or_default(), 40)))
                 .collect();
-            faults.push(Fault::typed(
+            faults.push(Fault::new(
                 "unmapped_value",
                 msg!("agent-no-rule", "no rule gives a state for {values}", values = values.join(", ")),
                 msg!("agent-no-rule-remedy", "add a rule for these values, or a last rule without `when`"),

@@ -49,7 +49,7 @@ impl Timestamps {
     /// Names the last signal with an old timestamp, for an hour.
     pub(crate) fn fault(&self, now_ms: i64) -> Option<Fault> {
         let stale = self.last_stale.as_ref().filter(|stale| now_ms - stale.arrival_ms < SHOWN_MS)?;
-        Some(Fault::typed(
+        Some(Fault::new(
             "stale_timestamp",
             msg!(
                 "agent-stale-timestamp",

@@ -3,8 +3,7 @@
 //! Data without a version is version 0, which has the layout of version 1 and stays readable. Raise [`VERSION`] when an
 //! older agent would misread the data; a new optional field needs no new version.
 
-use crate::text::nested;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -13,22 +12,29 @@ pub const VERSION: u32 = 1;
 
 /// Why stored data cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message())]
 pub enum Unreadable {
     /// A later release wrote it.
-    #[error("{}", msg!(
-        "agent-format-newer",
-        "it has format version {found}, and this agent reads up to version {version}",
-        found = *.0,
-        version = VERSION,
-    ).into_sentence())]
     Newer(u32),
     /// It cannot be decoded.
-    #[error("{}", msg!(
-        "agent-undecodable-because",
-        "it cannot be decoded ({cause})",
-        cause = nested(.0),
-    ).into_sentence())]
-    Damaged(String),
+    Damaged(Message),
+}
+
+impl Unreadable {
+    /// What is wrong, in a form that can be translated.
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Newer(found) => msg!(
+                "agent-format-newer",
+                "it has format version {found}, and this agent reads up to version {version}",
+                found,
+                version = VERSION
+            ),
+            Self::Damaged(cause) => {
+                msg!("agent-undecodable-because", "it cannot be decoded ({cause})", cause)
+            }
+        }
+    }
 }
 
 /// A JSON object with a `version` beside its own fields.
@@ -66,7 +72,7 @@ pub fn to_json<T: Serialize>(value: &T) -> Vec<u8> {
 
 /// Decodes JSON of the current or an earlier version.
 pub fn from_json<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Unreadable> {
-    let damaged = |error: serde_json::Error| Unreadable::Damaged(error.to_string());
+    let damaged = |error: serde_json::Error| Unreadable::Damaged(Message::verbatim(error));
     check(serde_json::from_slice::<Stamp>(bytes).map_err(damaged)?.version)?;
     serde_json::from_slice(bytes).map_err(damaged)
 }

@@ -69,7 +69,7 @@ fn fault(code: &str, path: &str, cause: Message) -> Fault {
             msg!("agent-http-remedy", "check the control, url, timeout_ms, and each signal's path and field")
         }
     };
-    Fault::typed(code, msg!("agent-http-failed", "GET {path}: {cause}", path, cause), remedy)
+    Fault::new(code, msg!("agent-http-failed", "GET {path}: {cause}", path, cause), remedy)
 }
 
 pub(crate) struct Client {

@@ -1,11 +1,12 @@
 //! HTTP settings and their validation.
 
 use crate::client::{Endpoint, Field};
+use millpool_agent_core::address::is_loopback;
 use millpool_agent_core::event::Power;
 use millpool_agent_core::mapping::SignalFile;
 use millpool_agent_core::polling::{self, Mapping};
 use millpool_agent_core::preset::Sources;
-use millpool_agent_core::probe::Flags;
+use millpool_agent_core::probe::Request;
 use millpool_agent_core::settings::{self, Problems};
 use millpool_agent_core::state_rules::RuleSetting;
 use millpool_agent_core::tls;
@@ -47,8 +48,8 @@ pub struct Http {
 }
 
 impl Settings {
-    pub(crate) fn for_probe(flags: &Flags, url: &str, preset: Option<&str>) -> Self {
-        let Flags { ca_file, user, password_file, .. } = flags.clone();
+    pub(crate) fn for_probe(request: &Request, url: &str, preset: Option<&str>) -> Self {
+        let Request { ca_file, user, password_file, .. } = request.clone();
         Self {
             url: url.to_owned(),
             preset: preset.map(str::to_owned),
@@ -100,7 +101,7 @@ impl Settings {
         if ca_pem.as_ref().is_some_and(|ca_pem| tls::config(ca_pem, None).is_none()) {
             return problems.wrong(&ca_field, &self.ca_file, "a PEM file with the server's CA certificate");
         }
-        let readable = (ca_pem.is_none() && !settings::is_loopback(url.authority())).then_some("http://");
+        let readable = (ca_pem.is_none() && !is_loopback(&url)).then_some("http://");
         let identity = settings::identity(
             field,
             self.user.as_deref(),

@@ -4,7 +4,7 @@ use crate::client::Client;
 use crate::options::Settings;
 use millpool_agent_core::json;
 use millpool_agent_core::polling::Device as _;
-use millpool_agent_core::probe::{Flags, Report, Request, quoted};
+use millpool_agent_core::probe::{Report, Request, quoted};
 use millpool_agent_core::settings::Problems;
 use std::time::Duration;
 
@@ -14,20 +14,20 @@ const FIELDS_MAX: usize = 200;
 const KND_PREFIX: &str = "/api/v1.2";
 
 pub(crate) async fn probe(request: &Request, report: &mut Report) -> Result<(), String> {
-    let (flags, preset) = (&request.flags, request.preset.as_deref().unwrap_or("knd"));
-    let url = flags.url.trim_start_matches("json+");
-    let Err(why) = try_preset(flags, url, preset, report).await else { return Ok(()) };
+    let (request, preset) = (request, request.preset.as_deref().unwrap_or("knd"));
+    let url = request.url.trim_start_matches("json+");
+    let Err(why) = try_preset(request, url, preset, report).await else { return Ok(()) };
     let prefixed = format!("{}{KND_PREFIX}", url.trim_end_matches('/'));
-    match try_preset(flags, &prefixed, preset, report).await {
+    match try_preset(request, &prefixed, preset, report).await {
         Ok(()) => Ok(()),
         Err(_) if request.preset.is_some() => Err(why),
-        Err(_) => list_fields(flags, url, report).await,
+        Err(_) => list_fields(request, url, report).await,
     }
 }
 
-async fn try_preset(flags: &Flags, url: &str, preset: &str, report: &mut Report) -> Result<(), String> {
+async fn try_preset(request: &Request, url: &str, preset: &str, report: &mut Report) -> Result<(), String> {
     let mut machine = Problems::checked(|problems| {
-        Settings::for_probe(flags, url, Some(preset)).resolve("http", None, problems)
+        Settings::for_probe(request, url, Some(preset)).resolve("http", None, problems)
     })?;
     let mut client = Client::new(machine.endpoint, TIMEOUT).map_err(|error| error.to_string())?;
     let sample = client.poll(&mut machine.fields).await.map_err(|fault| fault.to_string())?;
@@ -41,21 +41,21 @@ async fn try_preset(flags: &Flags, url: &str, preset: &str, report: &mut Report)
     }
     report.note(format!("{url} has the fields of {preset}. Compare this state with the control's display:"));
     sample.describe(&machine.mapping, report);
-    report.machine("machine", "http", flags);
+    report.machine("machine", "http", request);
     report.set("url", url);
     report.set("preset", preset);
     Ok(())
 }
 
-async fn list_fields(flags: &Flags, url: &str, report: &mut Report) -> Result<(), String> {
+async fn list_fields(request: &Request, url: &str, report: &mut Report) -> Result<(), String> {
     let (origin, path) = url.match_indices('/').nth(2).map_or((url, "/"), |(at, _)| url.split_at(at));
     let endpoint =
-        Problems::checked(|problems| Settings::for_probe(flags, origin, None).endpoint("http", problems))?;
+        Problems::checked(|problems| Settings::for_probe(request, origin, None).endpoint("http", problems))?;
     let client = Client::new(endpoint, TIMEOUT).map_err(|error| error.to_string())?;
     let fields = json::fields(&client.get(path).await.map_err(|fault| fault.to_string())?, FIELDS_MAX);
     report.note(format!("The fields of {url} (at most {FIELDS_MAX}):"));
     fields.iter().for_each(|(name, value)| report.note(format!("  {name}: {value}")));
-    report.machine("machine", "http", flags);
+    report.machine("machine", "http", request);
     report.set("url", origin);
     report.note("Set the field that holds the state, and the state that each of its values means.");
     let (path, field) = (quoted(path), quoted(fields.first().map_or("", |(name, _)| name)));

@@ -7,8 +7,8 @@
 use crate::point::{Block, Table};
 use crate::socket::Socket;
 use futures::future::BoxFuture;
+use millpool_agent_core::address::HostPort;
 use millpool_agent_core::fault::Fault;
-use millpool_agent_core::settings::is_address;
 use millpool_messages::{Message, msg};
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -16,6 +16,7 @@ use tokio::net::TcpStream;
 use tokio_modbus::client::{Client as _, Context, rtu, tcp};
 use tokio_modbus::slave::SlaveContext as _;
 use tokio_modbus::{ExceptionCode, Request, Response, Slave};
+use url::Url;
 
 /// The accepted form of a URL, for error messages.
 pub(crate) const URL_FORM: &str = "modbus://host:port, or modbus+rtu://host:port for RTU frames over TCP";
@@ -28,14 +29,12 @@ pub(crate) struct Endpoint {
 
 impl Endpoint {
     pub fn parse(url: &str) -> Option<Self> {
-        let (scheme, address) = url.trim_end_matches('/').split_once("://")?;
-        let is_rtu = scheme == "modbus+rtu";
-        ((is_rtu || scheme == "modbus") && is_address(address))
-            .then(|| Self { address: address.to_owned(), is_rtu })
+        let url = Url::parse(url).ok().filter(|url| ["modbus", "modbus+rtu"].contains(&url.scheme()))?;
+        Some(Self { address: HostPort::of(&url)?.to_string(), is_rtu: url.scheme() == "modbus+rtu" })
     }
 
     /// The default of `pause_ms`. RTU needs 3.5 characters of silence, which is 8 ms at 4,800 baud.
-    pub fn pause_ms(&self) -> u64 {
+    pub(crate) fn pause_ms(&self) -> u64 {
         if self.is_rtu { 10 } else { 0 }
     }
 
@@ -60,7 +59,7 @@ fn failed(code: &str, message: Message) -> ReadError {
         "check the device's power and cable, `unit_id`, and whether `url` needs modbus:// or modbus+rtu://; \
          a slow device needs a higher `pause_ms` or `timeout_ms`"
     );
-    ReadError::Failed(Fault::typed(code, message, remedy))
+    ReadError::Failed(Fault::new(code, message, remedy))
 }
 
 fn no_response(unit: u8) -> ReadError {
@@ -76,7 +75,7 @@ fn exception(unit: u8, block: Block, code: ExceptionCode) -> ReadError {
         return no_response(unit);
     }
     if matches!(code, ExceptionCode::Acknowledge | ExceptionCode::ServerDeviceBusy) {
-        return ReadError::Failed(Fault::typed(
+        return ReadError::Failed(Fault::new(
             "no_connection",
             msg!("agent-modbus-busy", "Modbus unit {unit} is busy", unit),
             msg!(
@@ -86,7 +85,7 @@ fn exception(unit: u8, block: Block, code: ExceptionCode) -> ReadError {
         ));
     }
     let (source, count) = (format!("{}:{}", block.table.name(), block.address), block.count);
-    ReadError::Rejected(Fault::typed(
+    ReadError::Rejected(Fault::new(
         "signal_not_read",
         msg!(
             "agent-modbus-exception",
@@ -142,7 +141,7 @@ impl Connection {
         Self::with_dial(endpoint, Box::new(move |address| Box::pin(connect(address))))
     }
 
-    pub fn with_dial(endpoint: Endpoint, dial: Dial) -> Self {
+    pub(crate) fn with_dial(endpoint: Endpoint, dial: Dial) -> Self {
         Self { endpoint, dial, link: None, overdue: BTreeSet::new(), is_one_shot: false }
     }
 

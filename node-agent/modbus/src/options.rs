@@ -102,7 +102,7 @@ impl Modbus {
                 _ => return None,
             };
             let hex = format!("{address:#x}");
-            Some(Fault::typed(
+            Some(Fault::new(
                 "setting_suspect",
                 msg!(
                     "agent-modbus-numbering",

@@ -23,10 +23,10 @@ struct Trace {
 }
 
 pub(crate) async fn probe(request: &Request, report: &mut Report) -> Result<(), String> {
-    let (flags, unit) = (&request.flags, request.unit_id.unwrap_or(1));
+    let (request, unit) = (request, request.unit_id.unwrap_or(1));
     let endpoint =
-        Endpoint::parse(&flags.url).ok_or(format!("URL = {:?}: expected {URL_FORM}", flags.url))?;
-    if flags.user.is_some() || flags.ca_file.is_some() {
+        Endpoint::parse(&request.url).ok_or(format!("URL = {:?}: expected {URL_FORM}", request.url))?;
+    if request.user.is_some() || request.ca_file.is_some() {
         return Err("Modbus has no users or certificates; leave out --user and --ca-file".to_owned());
     }
     let (first, last) = endpoint.units();
@@ -35,9 +35,9 @@ pub(crate) async fn probe(request: &Request, report: &mut Report) -> Result<(), 
     }
     let mut timing = Timing { pause: Duration::from_millis(endpoint.pause_ms()), ..TIMING };
     let mut connection = Connection::new(endpoint);
-    report.note(format!("Modbus unit {unit} at {}; values during {} s:", flags.url, flags.seconds));
+    report.note(format!("Modbus unit {unit} at {}; values during {} s:", request.url, request.seconds));
     let mut traces = scan(&mut connection, unit, &request.register, report).await?;
-    let until = Instant::now() + Duration::from_secs(flags.seconds);
+    let until = Instant::now() + Duration::from_secs(request.seconds);
     while Instant::now() < until {
         tokio::time::sleep(INTERVAL).await;
         for trace in
@@ -51,8 +51,8 @@ pub(crate) async fn probe(request: &Request, report: &mut Report) -> Result<(), 
         }
     }
     traces.iter().for_each(|trace| describe(trace, report));
-    report.machine("machine", "modbus", flags);
-    report.set("url", &flags.url);
+    report.machine("machine", "modbus", request);
+    report.set("url", &request.url);
     report.line(format!("unit_id = {unit}"));
     if timing.pause == TIMING.pause {
         report.line(format!(

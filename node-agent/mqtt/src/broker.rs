@@ -8,8 +8,7 @@ use crate::payload::{BOOLEAN, Content, Metric, PACKET_BYTES_MAX, Payload};
 use millpool_agent_core::fault::Fault;
 use millpool_agent_core::identity::Identity;
 use millpool_agent_core::outbox::OutboxError;
-use millpool_agent_core::text::nested;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use rumqttc::{
     AsyncClient, ClientError, ConnectReturnCode, ConnectionError, Event, EventLoop, LastWill, MqttOptions,
     Packet, PublishOptions, QoS, RetainForwardRule, SubscribeFilterInput, SubscribeReasonCode,
@@ -38,6 +37,8 @@ pub struct Broker {
     pub identity: Identity,
     /// The agent's name on the broker; of two connections with one name, the broker ends the older.
     pub client_id: String,
+    /// The keep-alive interval, s.
+    pub keep_alive_s: u16,
 }
 
 /// Certificates.
@@ -72,36 +73,22 @@ impl std::fmt::Debug for Tls {
 
 /// Why the connection failed.
 #[derive(Debug, thiserror::Error)]
+#[error("{}", self.message())]
 pub enum AdapterError {
     /// The broker is unreachable, or the connection failed.
-    #[error("{0}")]
     Line(Box<ConnectionError>),
     /// As [`AdapterError::Line`], with MQTT 3.1.1.
-    #[error("MQTT 3.1.1: {0}")]
     OlderLine(String),
     /// The broker does not let the agent in.
-    #[error("{}", msg!(
-        "agent-mqtt-rejected",
-        "the broker rejected {who}: {why}",
-        who = nested(who),
-        why,
-    ).into_sentence())]
     Refused {
         /// The rejected identity.
-        who: String,
+        who: Message,
         /// The broker's reason.
         why: String,
     },
     /// The certificates do not fit.
-    #[error("{}", msg!("agent-mqtt-certificate", "TLS certificate error: {cause}", cause = .0).into_sentence())]
     Certificate(String),
     /// The broker does not let the agent read a topic.
-    #[error("{}", msg!(
-        "agent-mqtt-subscription",
-        "the broker rejected the subscription to {filter}: {why}",
-        filter,
-        why,
-    ).into_sentence())]
     Subscription {
         /// The topic filter.
         filter: String,
@@ -109,43 +96,56 @@ pub enum AdapterError {
         why: String,
     },
     /// No answer.
-    #[error("{}", msg!(
-        "agent-timeout",
-        "no response within {time}",
-        time = format!("{:?}", .0),
-    ).into_sentence())]
     TooLate(Duration),
     /// A request could not be made.
-    #[error("{0}")]
     Request(Box<ClientError>),
-    /// A mapping cannot be used.
-    #[error("{0}")]
-    Mapping(String),
     /// Events can be kept no more.
     #[error(transparent)]
     Outbox(#[from] OutboxError),
 }
 
 impl AdapterError {
+    /// What is wrong, in a form that can be translated.
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Line(error) => Message::verbatim(error),
+            Self::OlderLine(error) => Message::verbatim(format!("MQTT 3.1.1: {error}")),
+            Self::Refused { who, why } => {
+                msg!("agent-mqtt-rejected", "the broker rejected {who}: {why}", who, why)
+            }
+            Self::Certificate(cause) => {
+                msg!("agent-mqtt-certificate", "TLS certificate error: {cause}", cause)
+            }
+            Self::Subscription { filter, why } => msg!(
+                "agent-mqtt-subscription",
+                "the broker rejected the subscription to {filter}: {why}",
+                filter,
+                why
+            ),
+            Self::TooLate(time) => {
+                msg!("agent-timeout", "no response within {time}", time = format!("{time:?}"))
+            }
+            Self::Request(error) => Message::verbatim(error),
+            Self::Outbox(error) => Message::verbatim(error),
+        }
+    }
+
     /// The fault to show, with its remedy.
     pub fn fault(&self) -> Fault {
         let (code, remedy) = match self {
-            Self::Mapping(_) => return Fault::mapping(self),
             Self::Refused { .. } => (
                 "access_denied",
                 msg!(
                     "agent-mqtt-rejected-remedy",
                     "check `user`, `password_file` and `client_id` against the broker's accounts"
-                )
-                .into_sentence(),
+                ),
             ),
             Self::Subscription { .. } => (
                 "access_denied",
                 msg!(
                     "agent-mqtt-subscription-remedy",
                     "allow this user to read the topic in the broker's access list"
-                )
-                .into_sentence(),
+                ),
             ),
             Self::Certificate(_) => (
                 "certificate",
@@ -153,16 +153,15 @@ impl AdapterError {
                     "agent-mqtt-certificate-remedy",
                     "set `ca_file` to the broker's CA certificate; the broker's certificate must be \
                      valid for the host"
-                )
-                .into_sentence(),
+                ),
             ),
-            _ => return Fault::no_connection(self),
+            _ => return Fault::no_connection(self.message()),
         };
-        Fault::new(code, self.to_string(), remedy)
+        Fault::new(code, self.message(), remedy)
     }
 
     /// Whether a retry is unlikely to succeed until a person acts.
-    pub fn is_slow(&self) -> bool {
+    pub(crate) fn is_slow(&self) -> bool {
         matches!(self, Self::Refused { .. } | Self::Certificate(_) | Self::Subscription { .. })
     }
 }
@@ -191,15 +190,9 @@ impl Broker {
         format!("{}:{}", self.host, self.port)
     }
 
-    /// Connects and subscribes.
-    pub async fn connect(&self, opening: Opening) -> Result<Connection, AdapterError> {
-        self.connect_retaining(KEEP_ALIVE_S, opening, &BTreeSet::new()).await
-    }
-
-    /// As [`Broker::connect`]. The `retained` filters are subscribed to last, with their retained messages.
-    pub(super) async fn connect_retaining(
+    /// Connects and subscribes. The `retained` filters are subscribed to last, with their retained messages.
+    pub async fn connect(
         &self,
-        keep_alive_s: u16,
         mut opening: Opening,
         retained: &BTreeSet<String>,
     ) -> Result<Connection, AdapterError> {
@@ -207,7 +200,6 @@ impl Broker {
         let Opening { filters, unsent_max, will } = opening;
         let requests_max = unsent_max + filters.len().div_ceil(FILTERS_MAX) + 1;
         let mut options = self.options();
-        options.set_keep_alive(keep_alive_s);
         if let Some(will) = will {
             options.set_last_will(will);
         }
@@ -251,6 +243,7 @@ impl Broker {
     fn options(&self) -> MqttOptions {
         let mut options = MqttOptions::new(&self.client_id, (self.host.as_str(), self.port));
         options.set_connect_timeout(CONNECT_MAX);
+        options.set_keep_alive(self.keep_alive_s);
         options.set_max_packet_size(Some(PACKET_BYTES_MAX));
         if let Identity::User { name, password } = &self.identity {
             options.set_credentials(name, password.as_str().to_owned());
@@ -261,15 +254,15 @@ impl Broker {
         options
     }
 
-    pub(super) fn who(&self) -> String {
+    pub(super) fn who(&self) -> Message {
         match &self.identity {
-            Identity::Anonymous => msg!("agent-mqtt-anonymous", "the anonymous client").into_sentence(),
-            Identity::User { name, .. } => msg!("agent-mqtt-user", "the user {name:?}", name).into_sentence(),
+            Identity::Anonymous => msg!("agent-mqtt-anonymous", "the anonymous client"),
+            Identity::User { name, .. } => msg!("agent-mqtt-user", "the user {name:?}", name),
         }
     }
 
     /// Classifies the errors that need a person.
-    pub fn explain(&self, error: ConnectionError) -> AdapterError {
+    pub(crate) fn explain(&self, error: ConnectionError) -> AdapterError {
         let who = self.who();
         match error {
             ConnectionError::ConnectionRefused(
@@ -297,7 +290,7 @@ fn wanted(filter: &str) -> SubscribeFilterInput {
 
 /// Checks that the broker is alive by repeating a subscription. The library pings only when idle, and unacknowledged
 /// publications prove nothing.
-pub fn ask_life(client: &AsyncClient, filter: &str) -> Result<(), ClientError> {
+pub(crate) fn ask_life(client: &AsyncClient, filter: &str) -> Result<(), ClientError> {
     client.try_subscribe_many([wanted(filter)])
 }
 
@@ -315,6 +308,3 @@ pub(super) fn rebirth(group: &str, node: &str, now_ms: i64) -> (String, Vec<u8>)
     let topic = format!("{NAMESPACE}/{group}/NCMD/{node}");
     (topic, payload.write())
 }
-
-#[doc(hidden)]
-pub use AdapterError as Trouble;

@@ -1,8 +1,11 @@
 //! MQTT broker settings: address, certificates and password.
 
+use crate::broker::KEEP_ALIVE_S;
 use crate::{Broker, Tls};
-use millpool_agent_core::settings::{Problems, identity, is_address, is_loopback};
+use millpool_agent_core::address::HostPort;
+use millpool_agent_core::settings::{Problems, identity};
 use std::path::{Path, PathBuf};
+use url::Url;
 
 /// The broker settings that reading and publishing share.
 #[derive(Clone, Copy, Debug)]
@@ -25,26 +28,22 @@ pub struct BrokerFile<'a> {
 
 /// Checks a broker's settings. `client_id` is its name on the broker, where it is given none.
 pub fn resolve(field: &str, own: BrokerFile<'_>, client_id: &str, problems: &mut Problems) -> Option<Broker> {
-    let (encrypted, address) = match (own.broker.strip_prefix("mqtts://"), own.broker.strip_prefix("mqtt://"))
-    {
-        (Some(address), _) => (true, address),
-        (None, Some(address)) => (false, address),
-        (None, None) => (false, ""),
-    };
-    let Some((host, port)) =
-        address.rsplit_once(':').filter(|(host, _)| !host.contains('/') && is_address(address))
-    else {
+    let url = Url::parse(own.broker).ok().filter(|url| ["mqtt", "mqtts"].contains(&url.scheme()));
+    let Some(address) = url.as_ref().and_then(HostPort::of) else {
         let accepted = "mqtts://host:port or mqtt://host:port";
         return problems.wrong(&format!("{field}.broker"), own.broker, accepted);
     };
-    let readable = (!encrypted && !is_loopback(address)).then_some("mqtt:// to another host");
+
+    let encrypted = url.is_some_and(|url| url.scheme() == "mqtts");
+    let readable = (!encrypted && !address.is_loopback()).then_some("mqtt:// to another host");
     let identity = identity(field, own.user, own.password_file, readable, problems)?;
     Some(Broker {
-        host: host.trim_matches(['[', ']']).to_owned(),
-        port: port.parse().unwrap_or_default(),
+        host: address.host,
+        port: address.port,
         tls: tls(field, own, encrypted, problems)?,
         identity,
         client_id: own.client_id.unwrap_or(client_id).to_owned(),
+        keep_alive_s: KEEP_ALIVE_S,
     })
 }
 

@@ -1,11 +1,11 @@
 //! The connection loop: reads, reconnects, and passes values to each machine's watch.
 
-use crate::broker::{AdapterError, Broker, KEEP_ALIVE_S, Opening};
+use crate::broker::{AdapterError, Broker, Opening};
 use crate::host::{DEVICE_OFFLINE, Kind, NAMESPACE, News, Node, Place, Seen, Topic, What};
-use crate::options::{Address, Gateway, MachineOptions, is_sparkplug, topic};
+use crate::options::{Address, MachineOptions, Options, is_sparkplug, topic};
 use crate::payload::{self, Payload};
-use crate::plain::{self, Selection};
-use crate::reader::{self, Message, Requests};
+use crate::plain;
+use crate::reader::{self, Requests};
 use crate::reorder::Reorder;
 use crate::signals::{Signal, Value};
 use crate::watch::Watch;
@@ -18,9 +18,8 @@ use millpool_agent_core::protocol::StartError;
 use millpool_agent_core::recording::{self, Body, Entry, MACHINE};
 use millpool_agent_core::replay::{Player, replay_outage};
 use millpool_agent_core::rng::{Backoff, Rng};
-use millpool_agent_core::state_rules::StateRules;
-use millpool_agent_core::text::{cut, nested};
-use millpool_messages::msg;
+use millpool_agent_core::text::cut;
+use millpool_messages::{Message, msg};
 use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
 use std::time::Duration;
@@ -28,12 +27,12 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 /// First and longest delay between attempts.
-pub const RETRY: (Duration, Duration) = (Duration::from_millis(250), Duration::from_secs(10));
+pub(crate) const RETRY: (Duration, Duration) = (Duration::from_millis(250), Duration::from_secs(10));
 /// Delay after what a retry does not cure soon: certificates, passwords, rights.
-pub const RETRY_SLOW: Duration = Duration::from_secs(30);
+pub(crate) const RETRY_SLOW: Duration = Duration::from_secs(30);
 /// A connection that lasts this long resets the backoff. So retries slow down if the broker accepts and drops it, as with
 /// a duplicate client id.
-pub const STOOD: Duration = Duration::from_secs(30);
+pub(crate) const STOOD: Duration = Duration::from_secs(30);
 /// How long a machine may await a birth or a first value before it is lost.
 pub const PATIENCE: Duration = Duration::from_secs(10);
 /// Time passes at least this often: progress, downtime, patience.
@@ -44,42 +43,11 @@ const CLOCK_OFF_MAX_MS: i64 = 60_000;
 const TOPIC_BYTES_MAX: usize = 200;
 /// Topics that are named in the log once each; more are only counted.
 const IGNORED_TOPICS_MAX: usize = 64;
+
 /// Watches the machines behind one broker until `stop`.
 pub fn run(
     broker: Broker,
     machines: Vec<(String, MachineOptions)>,
-    context: AdapterContext,
-    stop: CancellationToken,
-) -> Running {
-    let machines = machines.into_iter().map(|(id, options)| (id, (options, Gateway::default())));
-    run_with_gateways(broker, machines.collect(), context, stop)
-}
-
-/// As [`run`], with each machine's gateway settings.
-pub fn run_with_gateways(
-    broker: Broker,
-    machines: Vec<(String, (MachineOptions, Gateway))>,
-    context: AdapterContext,
-    stop: CancellationToken,
-) -> Running {
-    let machines = machines.into_iter().map(|(id, (options, gateway))| {
-        (id, Setup { options, gateway, selection: Selection::default(), state_rules: StateRules::default() })
-    });
-    run_with((broker, KEEP_ALIVE_S), machines.collect(), context, stop)
-}
-
-/// Everything that is configured for one machine.
-pub(crate) struct Setup {
-    pub options: MachineOptions,
-    pub gateway: Gateway,
-    pub selection: Selection,
-    pub state_rules: StateRules,
-}
-
-/// As [`run`], for a broker with its keep-alive in seconds.
-pub(crate) fn run_with(
-    broker: (Broker, u16),
-    machines: Vec<(String, Setup)>,
     context: AdapterContext,
     stop: CancellationToken,
 ) -> Running {
@@ -109,14 +77,13 @@ pub(crate) fn run_with(
 
 /// Passes recorded messages through a client that never connects.
 pub(crate) async fn replay(
-    broker: (Broker, u16),
-    mut setup: Setup,
+    Options { broker, mut machine }: Options,
     context: AdapterContext,
     player: &mut Player,
 ) -> Result<(), StartError> {
     // The recording has the timeouts that occurred.
-    setup.gateway.silence = None;
-    let mut client = Client::new(broker, vec![(MACHINE.to_owned(), setup)], context);
+    machine.gateway.silence = None;
+    let mut client = Client::new(broker, vec![(MACHINE.to_owned(), machine)], context);
 
     while let Some(entry) = player.next(&mut client.context).await? {
         client.last_received = Instant::now();
@@ -124,7 +91,7 @@ pub(crate) async fn replay(
             Entry::Connected => client.join(),
             Entry::Tick => client.pass_time().await?,
             Entry::Message { topic, body, retained } => {
-                client.take(Message { topic, payload: body.into_bytes().into(), retained }).await?;
+                client.take(reader::Message { topic, payload: body.into_bytes().into(), retained }).await?;
             }
             other => {
                 let machine = &mut client.machines[0];
@@ -158,8 +125,7 @@ struct Machine {
     monitor: Monitor<Watch>,
     options: MachineOptions,
     phase: Phase,
-    gateway: Gateway,
-    selection: Selection,
+
     /// When one of its plain topics last had a message.
     last_received: Instant,
 }
@@ -167,7 +133,7 @@ struct Machine {
 /// The connection to one broker.
 struct Client {
     broker: Broker,
-    keep_alive_s: u16,
+
     machines: Vec<Machine>,
     /// Machine and position of each input that is a Sparkplug metric. Their places are numbered after the machines.
     inputs: Vec<(usize, usize)>,
@@ -183,21 +149,17 @@ struct Client {
 }
 
 impl Client {
-    fn new(
-        (broker, keep_alive_s): (Broker, u16),
-        machines: Vec<(String, Setup)>,
-        context: AdapterContext,
-    ) -> Self {
+    fn new(broker: Broker, machines: Vec<(String, MachineOptions)>, context: AdapterContext) -> Self {
         let now = Instant::now();
         let mut places: BTreeMap<(String, String), Vec<Place>> = BTreeMap::new();
         let mut inputs = Vec::new();
-        for (at, (_, Setup { options, state_rules, .. })) in machines.iter().enumerate() {
+        for (at, (_, options)) in machines.iter().enumerate() {
             if let Some(Address { group, node, device }) = options.address.clone() {
                 let metrics = options.signals.iter().filter(|(_, table)| topic(table).is_none());
                 let metrics = metrics.map(|(signal, table)| (*signal, table.clone())).collect();
                 let places = places.entry((group, node)).or_default();
                 // Inputs come first, so that their values are queued when the machine's own arrive.
-                for (input, (_, table)) in state_rules.sources().iter().enumerate() {
+                for (input, (_, table)) in options.state_rules.sources().iter().enumerate() {
                     if topic(table).is_none() {
                         places.push(Place::new(
                             machines.len() + inputs.len(),
@@ -210,32 +172,21 @@ impl Client {
                 places.push(Place::new(at, device, metrics));
             }
         }
-        let machines =
-            machines.into_iter().map(|(id, Setup { options, gateway, selection, state_rules })| {
-                let memory = context.outbox.mark(&id);
-                let mut watch = Watch::new(options.rules, &options.signals, memory.as_deref());
-                watch.state_rules = state_rules;
-                let input_names = watch.state_rules.sources().iter().map(|(name, _)| name.as_str());
-                let names: Vec<_> =
-                    input_names.chain(options.signals.keys().map(|signal| signal.name())).collect();
-                context
-                    .health
-                    .machine(&id, |report| report.capability = format!("mapped: {}", names.join(", ")));
-                let phase = Phase::Awaited { since: now, missed: None };
-                Machine {
-                    monitor: Monitor::new(id, watch),
-                    options,
-                    phase,
-                    gateway,
-                    selection,
-                    last_received: now,
-                }
-            });
+        let machines = machines.into_iter().map(|(id, options)| {
+            let memory = context.outbox.mark(&id);
+            let mut watch = Watch::new(options.rules, &options.signals, memory.as_deref());
+            watch.state_rules = options.state_rules.clone();
+            let input_names = watch.state_rules.sources().iter().map(|(name, _)| name.as_str());
+            let names: Vec<_> =
+                input_names.chain(options.signals.keys().map(|signal| signal.name())).collect();
+            context.health.machine(&id, |report| report.capability = format!("mapped: {}", names.join(", ")));
+            let phase = Phase::Awaited { since: now, missed: None };
+            Machine { monitor: Monitor::new(id, watch), options, phase, last_received: now }
+        });
         let machines = machines.collect();
         let nodes = places.into_iter().map(|(name, places)| (name, Node::new(places))).collect();
         Self {
             broker,
-            keep_alive_s,
             inputs,
             machines,
             nodes,
@@ -257,11 +208,10 @@ impl Client {
     async fn try_read(&mut self, backoff: &mut Backoff) -> Result<std::convert::Infallible, AdapterError> {
         // Of all nodes rebirths may be asked at once.
         let opening = Opening { filters: self.filters(), unsent_max: self.nodes.len(), will: None };
-        let retaining = self.machines.iter().filter(|machine| machine.gateway.retained);
+        let retaining = self.machines.iter().filter(|machine| machine.options.gateway.retained);
         let retained = retaining.flat_map(Machine::topics).map(str::to_owned).collect();
         let broker = self.broker.clone();
-        let (client, mut events) =
-            reader::connect_with(&broker, self.keep_alive_s, opening, &retained).await?;
+        let (client, mut events) = reader::connect(&broker, opening, &retained).await?;
         let opened = Instant::now();
         self.last_received = opened;
         self.join();
@@ -334,9 +284,9 @@ impl Client {
     }
 
     /// Applies a message.
-    async fn take(&mut self, message: Message) -> Result<(), OutboxError> {
+    async fn take(&mut self, message: reader::Message) -> Result<(), OutboxError> {
         self.take_list();
-        let Message { topic: name, payload: bytes, retained } = message;
+        let reader::Message { topic: name, payload: bytes, retained } = message;
         recording::note(|| Entry::Message { topic: name.clone(), body: Body::new(&bytes), retained });
 
         if !is_sparkplug(&name) {
@@ -415,13 +365,11 @@ impl Client {
                 "agent-birth-remedy",
                 "configure the edge node to publish valid Sparkplug B birth messages within the \
                  limit, e.g. by splitting it into several devices"
-            )
-            .into_sentence();
+            );
             machine.monitor.show_fault(
                 Fault::new(
                     "birth_unreadable",
-                    msg!("agent-birth", "cannot read the birth message: {why}", why = nested(&why))
-                        .into_sentence(),
+                    msg!("agent-birth", "cannot read the birth message: {why}", why = why.message()),
                     remedy,
                 ),
                 &self.context,
@@ -468,11 +416,11 @@ impl Client {
                     }
                     _ => msg!("agent-node-offline", "the edge node went offline"),
                 };
-                self.lose(at, &why.into_sentence()).await
+                self.lose(at, why).await
             }
             What::Lacks(words) => {
-                self.lose(at, "a mapped metric is missing or has the wrong unit").await?;
-                self.machines[at].monitor.show_fault(Fault::mapping(&words), &self.context);
+                self.lose(at, Message::verbatim("a mapped metric is missing or has the wrong unit")).await?;
+                self.machines[at].monitor.show_fault(Fault::mapping(words), &self.context);
                 Ok(())
             }
         }
@@ -498,12 +446,13 @@ impl Client {
             if !machine.topics().any(|own| own == name) {
                 continue;
             }
-            if retained && !machine.gateway.retained {
+            if retained && !machine.options.gateway.retained {
                 self.ignore("retained", name, "retained values are used only with retained = true");
                 continue;
             }
             let watch = &mut machine.monitor.watch;
-            let Some(values) = message.decode(&machine.options.signals, &machine.selection, watch) else {
+            let Some(values) = message.decode(&machine.options.signals, &machine.options.selection, watch)
+            else {
                 continue;
             };
             if !values.are_all_bad() {
@@ -551,19 +500,18 @@ impl Client {
                     self.machines[at].monitor.watch.forget();
                     self.lose(
                         at,
-                        &msg!(
+                        msg!(
                             "agent-mqtt-silent",
                             "no message on any of its topics for {silent_s} s",
                             silent_s = silent_s.unwrap_or(0)
-                        )
-                        .into_sentence(),
+                        ),
                     )
                     .await?;
                 }
                 // Time counts as observed only while the connection is known to be alive.
                 Phase::Watching
                     if self.last_received.elapsed()
-                        < Duration::from_secs(self.keep_alive_s.into()) * 3 / 2 =>
+                        < Duration::from_secs(self.broker.keep_alive_s.into()) * 3 / 2 =>
                 {
                     recording::note(|| Entry::Tick);
                     let events = self.machines[at].monitor.watch.record(Vec::new(), now_ms);
@@ -589,8 +537,7 @@ impl Client {
                     "check that the gateway runs and publishes under these names, in messages of at \
                      most 1 MiB; if it publishes retained values only on change, set retained = true. \
                      `millpool-node-agent probe URL` shows what the broker receives"
-                )
-                .into_sentence();
+                );
                 report.set_not_read(&machine.monitor.id, Fault::new("no_data", awaited, remedy));
             }
         });
@@ -598,22 +545,21 @@ impl Client {
     }
 
     /// A machine is gone.
-    async fn lose(&mut self, at: usize, why: &str) -> Result<(), OutboxError> {
+    async fn lose(&mut self, at: usize, why: Message) -> Result<(), OutboxError> {
         let machine = &mut self.machines[at];
-        machine.phase = Phase::Awaited { since: Instant::now(), missed: Some(why.to_owned()) };
+        machine.phase = Phase::Awaited { since: Instant::now(), missed: Some(why.to_string()) };
         let fault = Fault::new(
             "source_gone",
-            why,
+            why.clone(),
             msg!(
                 "agent-source-gone-remedy",
                 "check the machine and its gateway; reading resumes automatically"
-            )
-            .into_sentence(),
+            ),
         );
         self.context
             .health
             .machine(&machine.monitor.id, |report| report.set_not_read(&machine.monitor.id, fault));
-        machine.monitor.lose(why, &self.context).await
+        machine.monitor.lose(why.english(), &self.context).await
     }
 
     async fn lose_all(&mut self, why: &str) -> Result<(), OutboxError> {
@@ -718,7 +664,8 @@ impl Machine {
 
     /// `silence_s`, if that time has passed without a sign of life.
     fn silent_s(&self) -> Option<u64> {
-        self.gateway
+        self.options
+            .gateway
             .silence
             .filter(|silence| self.last_received.elapsed() >= *silence)
             .map(|silence| silence.as_secs())
@@ -743,7 +690,7 @@ impl Machine {
     }
 
     /// Describes the data that is missing.
-    fn awaited(&self) -> String {
+    fn awaited(&self) -> Message {
         match &self.options.address {
             Some(Address { group, node, device: Some(device) }) => msg!(
                 "agent-no-device-birth",
@@ -751,16 +698,14 @@ impl Machine {
                 device,
                 group,
                 node
-            )
-            .into_sentence(),
+            ),
             Some(Address { group, node, device: None }) => msg!(
                 "agent-no-node-birth",
                 "no birth message has arrived from the edge node {group}/{node}",
                 group,
                 node
-            )
-            .into_sentence(),
-            None => msg!("agent-mqtt-no-data", "no message has arrived on any of its topics").into_sentence(),
+            ),
+            None => msg!("agent-mqtt-no-data", "no message has arrived on any of its topics"),
         }
     }
 }

@@ -21,18 +21,17 @@ use crate::payload::{Metric, Payload};
 use crate::signals::{Signal, Value};
 use crate::template;
 use millpool_agent_core::mapping::SignalTable;
-use millpool_agent_core::text::nested;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::Instant;
 
 /// The first level of every topic.
-pub const NAMESPACE: &str = "spBv1.0";
+pub(crate) const NAMESPACE: &str = "spBv1.0";
 /// Metric of an edge node that is written to ask for a rebirth.
-pub const REBIRTH: &str = "Node Control/Rebirth";
+pub(crate) const REBIRTH: &str = "Node Control/Rebirth";
 /// Minimum interval between rebirth requests to a node.
-pub const REBIRTH_EVERY: Duration = Duration::from_secs(5);
+pub(crate) const REBIRTH_EVERY: Duration = Duration::from_secs(5);
 /// Maximum doublings of that interval, to about five minutes.
 const REBIRTH_DOUBLED_MAX: u32 = 6;
 /// Names that are shown where one is missing.
@@ -117,7 +116,7 @@ pub enum What {
     /// A birth, with all present values.
     Born(Vec<Seen>),
     /// A birth that does not fit the mapping.
-    Lacks(String),
+    Lacks(Message),
     /// These are new.
     Said(Vec<Seen>),
     /// Until its next birth nothing is known of it; where there is a reason, something was missed.
@@ -243,28 +242,27 @@ impl Wanted {
     }
 
     /// The error, if the metric's unit differs from the configured one.
-    fn wrong_unit(&self, metric: &Metric) -> Option<String> {
+    fn wrong_unit(&self, metric: &Metric) -> Option<Message> {
         let wanted = self.unit.as_deref()?;
         let there = metric.property("engUnit").and_then(|unit| unit.text.as_deref());
         let signal = self.signal.name();
         (there != Some(wanted)).then(|| {
             let there = there.map_or_else(
-                || msg!("agent-no-unit", "no unit").into_sentence(),
-                |unit| msg!("agent-unit", "the unit {unit}", unit).into_sentence(),
+                || msg!("agent-no-unit", "no unit"),
+                |unit| msg!("agent-unit", "the unit {unit}", unit),
             );
             msg!(
                 "agent-metric-unit",
                 "{signal} is mapped to {metric:?}, which has {there}, but the mapping expects {wanted:?}",
                 signal,
                 metric = self.name,
-                there = nested(&there),
+                there,
                 wanted
             )
-            .into_sentence()
         })
     }
 
-    fn missing(&self, payload: &Payload) -> String {
+    fn missing(&self, payload: &Payload) -> Message {
         let mut names: Vec<_> = payload
             .metrics
             .iter()
@@ -282,7 +280,6 @@ impl Wanted {
             metric = self.name,
             names
         )
-        .into_sentence()
     }
 }
 
@@ -298,7 +295,7 @@ impl Node {
     }
 
     /// Requests a rebirth after a reconnection, because messages may have been missed.
-    pub fn rejoin(&mut self) {
+    pub(crate) fn rejoin(&mut self) {
         self.next_seq = None;
         self.places.iter_mut().for_each(|place| place.birth = None);
         self.wants = Some("the agent connected");
@@ -607,7 +604,7 @@ mod tests {
         let metrics = vec![number(Some("Status"), Some(1), 1), number(Some("Parts"), Some(2), 1)];
         let news = take(&mut node, Kind::Birth, None, &payload(Some(0), metrics));
         let words = "state is mapped to \"State\", which is not in the birth message; it has Status, Parts";
-        assert_eq!(news, [(2, What::Lacks(words.to_owned()))]);
+        assert!(matches!(&news[..], [(2, What::Lacks(lack))] if lack.english() == words), "{news:?}");
         assert!(
             take(&mut node, Kind::Data, None, &payload(Some(1), vec![number(None, Some(9), 1)])).is_empty()
         );

@@ -1,7 +1,7 @@
 //! MQTT adapter: Sparkplug B edge nodes and mapped plain topics.
 //!
 //! - [`broker`] and [`reader`] handle the connection.
-//! - [`payload`], [`template`] and [`host`] decode Sparkplug messages and track their sequence.
+//! - [`payload`], `template` and [`host`] decode Sparkplug messages and track their sequence.
 //! - [`json`] selects fields of gateways' payloads.
 //! - [`signals`] and [`watch`] derive states and events.
 //!
@@ -29,11 +29,11 @@ pub mod publish;
 pub mod reader;
 mod reorder;
 pub mod signals;
-pub mod template;
+mod template;
 pub mod watch;
 
-pub use broker::{AdapterError, Broker, Tls, Trouble};
-pub use client::{PATIENCE, RETRY, RETRY_SLOW, STOOD, run, run_with_gateways};
-pub use options::{Address, Gateway, MachineOptions, Options, TOPIC, field, is_sparkplug, topic};
-pub use protocol::{Mqtt, Settings};
+pub use broker::{Broker, Tls};
+pub use client::{PATIENCE, run};
+pub use options::{Address, Gateway, MachineOptions, Options, Selection, field, topic};
+pub use protocol::Settings;
 pub use signals::Signal;

@@ -5,22 +5,22 @@
 //! before it is taken apart: a megabyte of empty metrics would otherwise become a hundred.
 
 use bytes::Bytes;
-use millpool_messages::msg;
-use prost::Message;
+use millpool_messages::{Message, msg};
+use prost::Message as _;
 
 /// Maximum packet size, bytes. An MQTT 5 broker drops larger messages.
-pub const PACKET_BYTES_MAX: u32 = 1 << 20;
+pub(crate) const PACKET_BYTES_MAX: u32 = 1 << 20;
 /// Most metrics in a message.
-pub const METRICS_MAX: usize = 10_000;
+pub(crate) const METRICS_MAX: usize = 10_000;
 /// Most properties of a metric that are looked at.
 const PROPERTIES_MAX: usize = 64;
 
 /// The data type of a 64-bit whole number.
-pub const INT64: u32 = 4;
+pub(crate) const INT64: u32 = 4;
 /// The data type of a 32-bit whole number without a sign.
-pub const UINT32: u32 = 7;
+pub(crate) const UINT32: u32 = 7;
 /// The data type of a time, ms since the Unix epoch.
-pub const DATETIME: u32 = 13;
+pub(crate) const DATETIME: u32 = 13;
 /// The data type of a boolean metric.
 pub const BOOLEAN: u32 = 11;
 /// The data type of a text metric.
@@ -30,18 +30,27 @@ pub const UINT64: u32 = 8;
 
 /// Why a message cannot be read.
 #[derive(Debug, thiserror::Error)]
+#[error("{}", self.message())]
 pub enum Unreadable {
     /// It is not a Sparkplug payload.
-    #[error("{}", msg!("agent-payload", "it is not a Sparkplug payload: {cause}", cause = .0).into_sentence())]
     Malformed(#[from] prost::DecodeError),
     /// It has too many metrics.
-    #[error("{}", msg!(
-        "agent-payload-metrics",
-        "it has {count} metrics; the limit is {metrics_max}",
-        count = *.0,
-        metrics_max = METRICS_MAX,
-    ).into_sentence())]
     TooMany(usize),
+}
+
+impl Unreadable {
+    /// What is wrong, in a form that can be translated.
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Malformed(cause) => msg!("agent-payload", "it is not a Sparkplug payload: {cause}", cause),
+            Self::TooMany(count) => msg!(
+                "agent-payload-metrics",
+                "it has {count} metrics; the limit is {metrics_max}",
+                count,
+                metrics_max = METRICS_MAX
+            ),
+        }
+    }
 }
 
 /// A message's content.
@@ -56,7 +65,7 @@ pub struct Payload {
 }
 
 /// A payload whose metrics are still bytes.
-#[derive(Clone, PartialEq, Message)]
+#[derive(Clone, PartialEq, prost::Message)]
 struct Envelope {
     #[prost(uint64, optional, tag = "1")]
     timestamp: Option<u64>,
@@ -67,7 +76,7 @@ struct Envelope {
 }
 
 /// One value, under a name or an alias.
-#[derive(Clone, PartialEq, Message)]
+#[derive(Clone, PartialEq, prost::Message)]
 pub struct Metric {
     /// Its name; data after a birth may leave it out.
     #[prost(string, optional, tag = "1")]
@@ -122,7 +131,7 @@ pub enum Content {
 }
 
 /// A metric's properties: names, and a value for each.
-#[derive(Clone, PartialEq, Message)]
+#[derive(Clone, PartialEq, prost::Message)]
 pub struct Properties {
     /// The names.
     #[prost(string, repeated, tag = "1")]
@@ -133,7 +142,7 @@ pub struct Properties {
 }
 
 /// A property's value, as far as it is read.
-#[derive(Clone, PartialEq, Message)]
+#[derive(Clone, PartialEq, prost::Message)]
 pub struct Property {
     /// A whole number.
     #[prost(uint32, optional, tag = "3")]
@@ -174,7 +183,7 @@ impl Metric {
     }
 
     /// A property's value.
-    pub fn property(&self, key: &str) -> Option<&Property> {
+    pub(crate) fn property(&self, key: &str) -> Option<&Property> {
         let properties = self.properties.as_ref()?;
         let at = properties.keys.iter().take(PROPERTIES_MAX).position(|known| known == key)?;
         properties.values.get(at)

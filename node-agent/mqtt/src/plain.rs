@@ -2,27 +2,15 @@
 
 use crate::host::Seen;
 use crate::json;
-use crate::options::{field, topic};
+use crate::options::{Selection, field, topic};
 use crate::signals::{Signal, Value};
 use crate::watch::Watch;
 use millpool_agent_core::fault::Fault;
 use millpool_agent_core::mapping::SignalTable;
-use millpool_agent_core::text::{cut, nested};
+use millpool_agent_core::text::cut;
 use millpool_messages::msg;
 use serde_json::Value as Json;
 use std::collections::BTreeMap;
-
-/// Required values of JSON fields, by selector.
-pub(crate) type Conditions = BTreeMap<String, String>;
-
-/// Which messages belong to a machine, and which of them are valid.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Selection {
-    /// A message is ignored unless it has all these values.
-    pub filter: Conditions,
-    /// A message in which one of these fields has another value makes the topic's signals unreadable.
-    pub good_when: Conditions,
-}
 
 /// A message on a plain topic.
 pub(crate) struct Message<'a> {
@@ -42,7 +30,7 @@ pub(crate) struct Values {
 
 impl Values {
     /// Whether the message only reports errors, which is no sign of life.
-    pub fn are_all_bad(&self) -> bool {
+    pub(crate) fn are_all_bad(&self) -> bool {
         let mut values =
             self.signals.iter().map(|seen| &seen.value).chain(self.inputs.iter().map(|(_, value)| value));
         (self.looks_failed || values.clone().next().is_some()) && values.all(|value| *value == Value::Bad)
@@ -112,10 +100,9 @@ fn missing_field(
         Ok(document) => {
             let names: Vec<_> = json::fields(document, 12).into_iter().map(|(name, _)| name).collect();
             msg!("agent-last-fields", "the last one has {fields}", fields = cut(&names.join(", "), 500))
-                .into_sentence()
         }
         Err(error) => {
-            msg!("agent-last-not-json", "the last one is not JSON ({error})", error).into_sentence()
+            msg!("agent-last-not-json", "the last one is not JSON ({error})", error)
         }
     };
     let message = msg!(
@@ -123,14 +110,12 @@ fn missing_field(
         "no message on {topic} has had the field {field:?}; {there}",
         topic,
         field,
-        there = nested(&there)
-    )
-    .into_sentence();
+        there
+    );
     Fault::new(
         "missing_field",
         message,
-        msg!("agent-field-missing-remedy", "correct signals.{signal}.field", signal = signal.name())
-            .into_sentence(),
+        msg!("agent-field-missing-remedy", "correct signals.{signal}.field", signal = signal.name()),
     )
 }
 

@@ -2,15 +2,18 @@
 
 use crate::broker::{KEEP_ALIVE_S, Opening};
 use crate::host::{Kind, Topic};
+use crate::options::is_sparkplug;
 use crate::payload::Payload;
 use crate::reader::{self, Message};
 use crate::signals::Value;
-use crate::{Broker, Tls, is_sparkplug, json, template};
+use crate::{Broker, Tls, json, template};
+use millpool_agent_core::address::HostPort;
 use millpool_agent_core::mapping::state_named;
 use millpool_agent_core::probe::{Report, Request, quoted};
 use millpool_agent_core::text::cut;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
+use url::Url;
 
 /// Sources, fields of a source and values of a field that are shown.
 const SHOWN_MAX: usize = 50;
@@ -26,24 +29,22 @@ enum Source {
 type Fields = BTreeMap<String, BTreeSet<String>>;
 
 pub(super) async fn probe(request: &Request, report: &mut Report) -> Result<(), String> {
-    let flags = &request.flags;
-    let address = flags.url.split_once("://").unwrap_or_default().1;
-    let parts = address.rsplit_once(':').and_then(|(host, port)| Some((host, port.parse().ok()?)));
-    let (host, port) = parts.ok_or(format!("URL = {:?}: expected mqtt://HOST:PORT", flags.url))?;
+    let address = Url::parse(&request.url).ok().as_ref().and_then(HostPort::of);
+    let HostPort { host, port } =
+        address.ok_or(format!("URL = {:?}: expected mqtt://HOST:PORT", request.url))?;
     let broker = Broker {
-        host: host.trim_matches(['[', ']']).to_owned(),
+        host,
         port,
-        tls: flags.authority()?.map(|ca_pem| Tls { ca_pem, identity_pem: None }),
-        identity: flags.identity()?,
+        tls: request.authority()?.map(|ca_pem| Tls { ca_pem, identity_pem: None }),
+        identity: request.identity()?,
         client_id: format!("millpool-probe-{}", std::process::id()),
+        keep_alive_s: request.keep_alive_s.unwrap_or(KEEP_ALIVE_S),
     };
-    let filters = BTreeSet::from([flags.topic.clone().unwrap_or_else(|| "#".to_owned())]);
+    let filters = BTreeSet::from([request.topic.clone().unwrap_or_else(|| "#".to_owned())]);
     let opening = Opening { filters: filters.clone(), unsent_max: 0, will: None };
     let (_requests, mut events) =
-        reader::connect_with(&broker, request.keep_alive_s.unwrap_or(KEEP_ALIVE_S), opening, &filters)
-            .await
-            .map_err(|trouble| trouble.fault().to_string())?;
-    let until = tokio::time::Instant::now() + Duration::from_secs(flags.seconds);
+        reader::connect(&broker, opening, &filters).await.map_err(|trouble| trouble.fault().to_string())?;
+    let until = tokio::time::Instant::now() + Duration::from_secs(request.seconds);
     let mut sources: BTreeMap<Source, (Fields, bool)> = BTreeMap::new();
     while let Ok(next) = tokio::time::timeout_at(until, events.next(&broker)).await {
         let Some(message) = next.map_err(|trouble| trouble.fault().to_string())? else { continue };
@@ -63,8 +64,8 @@ pub(super) async fn probe(request: &Request, report: &mut Report) -> Result<(), 
     }
     report.note(format!(
         "MQTT broker at {}; sources that published within {} s: {}",
-        flags.url,
-        flags.seconds,
+        request.url,
+        request.seconds,
         sources.len()
     ));
     if sources.is_empty() {
@@ -100,7 +101,6 @@ fn read(message: &Message) -> Option<(Source, Vec<(String, String)>)> {
 }
 
 fn describe(source: &Source, fields: &Fields, retained: bool, request: &Request, report: &mut Report) {
-    let flags = &request.flags;
     let label = match source {
         Source::Topic(topic) => topic.clone(),
         Source::Sparkplug(group, node, device) => {
@@ -130,8 +130,8 @@ fn describe(source: &Source, fields: &Fields, retained: bool, request: &Request,
         );
         return;
     };
-    report.machine(&label, "sparkplug", flags);
-    report.set("broker", &flags.url);
+    report.machine(&label, "sparkplug", request);
+    report.set("broker", &request.url);
     if let Some(seconds) = request.keep_alive_s {
         report.line(format!("keep_alive_s = {seconds}"));
     }

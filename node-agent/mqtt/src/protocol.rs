@@ -2,9 +2,10 @@
 
 use crate::broker::KEEP_ALIVE_S;
 use crate::broker_settings::{self, BrokerFile, topic_part};
-use crate::client::{Setup, run_with};
-use crate::options::{self, Address, Gateway, MachineOptions, Options, is_sparkplug, topic};
-use crate::plain::{Conditions, Selection};
+use crate::client::run;
+use crate::options::{
+    self, Address, Conditions, Gateway, MachineOptions, Options, Selection, is_sparkplug, topic,
+};
 use crate::signals::Signal;
 use millpool_agent_core::context::AdapterContext;
 use millpool_agent_core::event::Power;
@@ -24,7 +25,6 @@ use std::time::Duration;
 /// `[agent.machine.sparkplug]`
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct Settings {
     /// The broker, `mqtts://host:port` or `mqtt://host:port`.
     pub broker: String,
@@ -74,34 +74,7 @@ pub struct Settings {
     pub down_after_s: Option<u32>,
 }
 
-/// A machine that is read through MQTT.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Mqtt {
-    /// The broker, and what is read from it.
-    pub options: Options,
-    /// Settings for plain topics.
-    pub gateway: Gateway,
-    /// The keep-alive interval of its connection, s.
-    pub keep_alive_s: u16,
-    selection: Selection,
-    state_rules: StateRules,
-}
-
-impl Mqtt {
-    /// A machine with these options, and defaults otherwise.
-    pub fn new(options: Options, gateway: Gateway) -> Self {
-        Self {
-            options,
-            gateway,
-            keep_alive_s: KEEP_ALIVE_S,
-            selection: Selection::default(),
-            state_rules: StateRules::default(),
-        }
-    }
-}
-
-impl Protocol for Mqtt {
+impl Protocol for Options {
     type Settings = Settings;
     const REQUIRED: Option<&'static str> = Some("`broker`, `group`, `node` and `signals`");
     const SCHEMES: &'static [(&'static str, Option<u16>)] = &[("mqtt", Some(1883)), ("mqtts", Some(8883))];
@@ -113,39 +86,24 @@ impl Protocol for Mqtt {
         power: Option<Power>,
         problems: &mut Problems,
     ) -> Option<Self> {
-        let options = options(field, own, plant, power, problems)?;
-        let gateway = gateway(field, own, &options, problems)?;
-        let state_rules =
-            StateRules::configure(field, (&own.inputs, &own.rules, own.hold_ms), &own.signals, problems)?;
-        let keep_alive_s = own.keep_alive_s.unwrap_or(KEEP_ALIVE_S);
-        problems.within(&format!("{field}.keep_alive_s"), keep_alive_s, 1, 1_200);
-        let selection = Selection {
-            filter: conditions(&format!("{field}.filter"), &own.filter, own, problems)?,
-            good_when: conditions(&format!("{field}.good_when"), &own.good_when, own, problems)?,
-        };
-        Some(Self { options, gateway, keep_alive_s, selection, state_rules })
+        options(field, own, plant, power, problems)
     }
 
     fn start(machines: Vec<(String, Self)>, host: &mut dyn Host) -> Result<(), StartError> {
-        let machines = machines.into_iter().map(
-            |(id, Self { options, gateway, keep_alive_s, selection, state_rules })| {
-                let setup = Setup { options: options.machine, gateway, selection, state_rules };
-                ((options.broker, keep_alive_s), (id, setup))
-            },
-        );
+        let machines = machines.into_iter().map(|(id, own)| (own.broker, (id, own.machine)));
         for (broker, machines) in by_connection(machines) {
             let context = host.context(&ids(&machines), false);
-            host.spawn(run_with(broker, machines, context, host.stop()));
+            host.spawn(run(broker, machines, context, host.stop()));
         }
         Ok(())
     }
 
     fn ignored_settings(&self) -> Vec<Fault> {
-        let each = self.options.machine.signals.iter().flat_map(|(signal, table)| {
+        let each = self.machine.signals.iter().flat_map(|(signal, table)| {
             let is_number = !matches!(signal, Signal::State | Signal::Program);
             ignored(signal.name(), table, [*signal == Signal::State, is_number, topic(table).is_none()])
         });
-        each.chain(self.state_rules.polarity_warning()).collect()
+        each.chain(self.machine.state_rules.polarity_warning()).collect()
     }
 
     fn check_checkpoint(checkpoint: &[u8]) -> Result<(), Unreadable> {
@@ -153,9 +111,7 @@ impl Protocol for Mqtt {
     }
 
     async fn replay(self, context: AdapterContext, player: &mut Player) -> Result<(), StartError> {
-        let Self { options, gateway, keep_alive_s, selection, state_rules } = self;
-        let setup = Setup { options: options.machine, gateway, selection, state_rules };
-        crate::client::replay((options.broker, keep_alive_s), setup, context, player).await
+        crate::client::replay(self, context, player).await
     }
 
     async fn probe(request: &Request, report: &mut Report) -> Result<(), String> {
@@ -179,7 +135,7 @@ fn options(
         key_file: own.key_file.as_ref(),
         client_id: own.client_id.as_deref(),
     };
-    let broker = broker_settings::resolve(field, settings, &format!("millpool-{plant}"), problems)?;
+    let mut broker = broker_settings::resolve(field, settings, &format!("millpool-{plant}"), problems)?;
     let rules = rules(field, [own.progress_s, own.down_after_s], own.follow_dispatch, power, problems);
     let signals = signals(field, &own.signals, &Signal::NAMED, problems);
     match signals.get(&Signal::State) {
@@ -204,15 +160,21 @@ fn options(
         }
     }
     let topics_only = sources(own).values().all(|table| topic(table).is_some());
-    Some(Options {
-        broker,
-        machine: MachineOptions {
-            address: address_of(field, own, topics_only, problems)?,
-            time: time(field, own.time.as_deref(), problems)?,
-            signals,
-            rules,
-        },
-    })
+    let address = address_of(field, own, topics_only, problems)?;
+    let time = time(field, own.time.as_deref(), problems)?;
+    let gateway = gateway(field, own, address.as_ref(), problems)?;
+    let state_rules =
+        StateRules::configure(field, (&own.inputs, &own.rules, own.hold_ms), &own.signals, problems)?;
+
+    broker.keep_alive_s =
+        problems.within(&format!("{field}.keep_alive_s"), own.keep_alive_s.unwrap_or(KEEP_ALIVE_S), 1, 1_200);
+    let selection = Selection {
+        filter: conditions(&format!("{field}.filter"), &own.filter, own, problems)?,
+        good_when: conditions(&format!("{field}.good_when"), &own.good_when, own, problems)?,
+    };
+
+    let machine = MachineOptions { address, time, signals, rules, state_rules, gateway, selection };
+    Some(Options { broker, machine })
 }
 
 /// The source of every signal and input, by its setting.
@@ -245,14 +207,19 @@ fn conditions(
     each.collect()
 }
 
-fn gateway(field: &str, own: &Settings, options: &Options, problems: &mut Problems) -> Option<Gateway> {
+fn gateway(
+    field: &str,
+    own: &Settings,
+    address: Option<&Address>,
+    problems: &mut Problems,
+) -> Option<Gateway> {
     let silence_s =
         own.silence_s.map(|silence_s| problems.within(&format!("{field}.silence_s"), silence_s, 1, 86_400));
     let gateway = Gateway {
         silence: silence_s.map(|silence_s| Duration::from_secs(silence_s.into())),
         retained: own.retained,
     };
-    if silence_s.is_some() && options.machine.address.is_some() {
+    if silence_s.is_some() && address.is_some() {
         return problems.wrong(
             &format!("{field}.silence_s"),
             silence_s,

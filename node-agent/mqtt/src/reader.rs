@@ -1,6 +1,6 @@
 //! MQTT subscriber: MQTT 5, with fallback to MQTT 3.1.1.
 
-use crate::broker::{self, AdapterError, Broker, CONNECT_MAX, Connection, KEEP_ALIVE_S, Opening};
+use crate::broker::{self, AdapterError, Broker, CONNECT_MAX, Connection, Opening};
 use crate::payload::PACKET_BYTES_MAX;
 use bytes::Bytes;
 use millpool_agent_core::identity::Identity;
@@ -43,22 +43,13 @@ pub async fn connect(
     opening: Opening,
     retained: &BTreeSet<String>,
 ) -> Result<(Requests, Events), AdapterError> {
-    connect_with(broker, KEEP_ALIVE_S, opening, retained).await
-}
-
-pub(crate) async fn connect_with(
-    broker: &Broker,
-    keep_alive_s: u16,
-    opening: Opening,
-    retained: &BTreeSet<String>,
-) -> Result<(Requests, Events), AdapterError> {
     let (filters, unsent_max) = (opening.filters.clone(), opening.unsent_max);
-    let first = match broker.connect_retaining(keep_alive_s, opening, retained).await {
+    let first = match broker.connect(opening, retained).await {
         Ok(Connection { client, events }) => return Ok((Requests::V5(client), Events::V5(Box::new(events)))),
         Err(trouble) if may_be_older(&trouble) => trouble,
         Err(trouble) => return Err(trouble),
     };
-    match tokio::time::timeout(CONNECT_MAX, connect_v4(broker, keep_alive_s, &filters, unsent_max)).await {
+    match tokio::time::timeout(CONNECT_MAX, connect_v4(broker, &filters, unsent_max)).await {
         Ok(Ok(connected)) => {
             tracing::info!(broker = broker.name(), %first, "connected with MQTT 3.1.1");
             Ok(connected)
@@ -83,12 +74,12 @@ fn may_be_older(trouble: &AdapterError) -> bool {
 
 async fn connect_v4(
     broker: &Broker,
-    keep_alive_s: u16,
+
     filters: &BTreeSet<String>,
     unsent_max: usize,
 ) -> Result<(Requests, Events), AdapterError> {
     let mut options = v4::MqttOptions::new(&broker.client_id, (broker.host.as_str(), broker.port));
-    options.set_keep_alive(keep_alive_s);
+    options.set_keep_alive(broker.keep_alive_s);
     options.set_max_packet_size(V4_PACKET_BYTES_MAX, PACKET_BYTES_MAX as usize);
     if let Identity::User { name, password } = &broker.identity {
         options.set_credentials(name, password.as_str().to_owned());

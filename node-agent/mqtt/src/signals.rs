@@ -14,7 +14,7 @@ use millpool_proto::v1::MachineState;
 use std::collections::BTreeMap;
 
 /// Longest text that is taken from a value, bytes.
-pub const TEXT_BYTES_MAX: usize = 4_096;
+pub(crate) const TEXT_BYTES_MAX: usize = 4_096;
 /// The quality of a good value, in a metric's property `Quality`; bad is 0, stale is 500.
 const GOOD: u32 = 192;
 
@@ -131,7 +131,7 @@ impl Signals {
     }
 
     /// Nothing is known any more.
-    pub fn forget(&mut self) {
+    pub(crate) fn forget(&mut self) {
         self.values.clear();
     }
 
@@ -191,8 +191,7 @@ impl Signals {
                     "agent-json-remedy",
                     "the payload is JSON: select one value with signals.{name}.field",
                     name
-                )
-                .into_sentence();
+                );
             }
             Some(fault)
         };

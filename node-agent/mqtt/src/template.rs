@@ -26,7 +26,7 @@ pub fn names(birth: &Payload) -> BTreeMap<u64, String> {
 }
 
 /// A payload with the members of its instances added. `names` are those of instances that come by alias alone.
-pub fn expand<'a>(payload: &'a Payload, names: &BTreeMap<u64, String>) -> Cow<'a, Payload> {
+pub(crate) fn expand<'a>(payload: &'a Payload, names: &BTreeMap<u64, String>) -> Cow<'a, Payload> {
     let mut members = Vec::new();
     for metric in &payload.metrics {
         if let Some(name) = metric.name.as_ref().or_else(|| names.get(&metric.alias?)) {

@@ -87,7 +87,7 @@ impl Watch {
 
     /// Records whether a message had a signal's JSON field. Gateways leave unchanged fields out, so only a field that has
     /// never been seen is a fault.
-    pub fn note_field(&mut self, signal: Signal, missing: Option<Fault>) {
+    pub(crate) fn note_field(&mut self, signal: Signal, missing: Option<Fault>) {
         self.unheard.remove(&signal);
         if self.fields.get(&signal) != Some(&None) {
             self.fields.insert(signal, missing);
@@ -95,7 +95,7 @@ impl Watch {
     }
 
     /// Discards all values, which may have changed unobserved.
-    pub fn forget(&mut self) {
+    pub(crate) fn forget(&mut self) {
         self.signals.forget();
         self.state_rules.forget();
     }
@@ -143,11 +143,6 @@ impl Watch {
             batch.observe(at_ms, &measurements, None);
         }
         batch.finish(now_ms)
-    }
-
-    #[doc(hidden)]
-    pub fn tell(&mut self, seen: Vec<Seen>, now_ms: i64) -> Vec<MachineEvent> {
-        self.record(seen, now_ms)
     }
 
     /// Queues a value of one of the rules' inputs.
@@ -204,14 +199,12 @@ impl Watched for Watch {
                     "agent-topic-silent",
                     "no message has arrived on {topic} during an hour of production",
                     topic
-                )
-                .into_sentence();
+                );
                 let remedy = msg!(
                     "agent-topic-silent-remedy",
                     "check the topic of signals.{signal}, and that the gateway publishes it",
                     signal = signal.name()
-                )
-                .into_sentence();
+                );
                 Fault::new("no_data", message, remedy)
             });
         self.fields
@@ -232,13 +225,12 @@ impl Watched for Watch {
             "agent-no-state-remedy",
             "check the state's source and its quality at the gateway; if it is sent only on \
              change, set retained = true"
-        )
-        .into_sentence();
+        );
         let lacks_state = self.state_rules.is_empty() && self.signals.words(Signal::State).is_none();
         lacks_state.then(|| {
             Fault::new(
                 "state_unknown",
-                msg!("agent-no-state", "messages arrive, but the state has no valid value").into_sentence(),
+                msg!("agent-no-state", "messages arrive, but the state has no valid value"),
                 remedy,
             )
         })
@@ -375,9 +367,8 @@ mod tests {
         watch.record(Vec::new(), 6 * hour - 1);
         assert_eq!(watch.faults(), [], "idle time does not count");
         watch.record(Vec::new(), 6 * hour);
-        assert!(
-            matches!(&watch.faults()[..], [only] if only.code == "no_data" && only.message.contains("cnc/prats"))
-        );
+        let [only] = &watch.faults()[..] else { panic!("{:?}", watch.faults()) };
+        assert!(only.code == "no_data" && only.message.english().contains("cnc/prats"), "{only}");
         let count = Seen { signal: Signal::PartCount, at_ms: None, value: Value::Number(3.0) };
         watch.record(vec![count, seen(0, 9.0)], 6 * hour + 1);
         assert_eq!(watch.faults(), []);

@@ -15,7 +15,6 @@ use millpool_agent_core::protocol::StartError;
 use millpool_agent_core::recording::{self, Entry, MACHINE};
 use millpool_agent_core::replay::{Player, replay_outage};
 use millpool_agent_core::rng::{Backoff, Rng};
-use millpool_agent_core::state_rules::StateRules;
 use std::time::Duration;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -43,7 +42,7 @@ pub fn client() -> Result<reqwest::Client, reqwest::Error> {
     endpoint::client(None)
 }
 
-/// Watches one machine until `stop`.
+/// Watches one machine until `stop`. `client` must trust the authority that the options name.
 pub fn run(
     machine_id: String,
     options: Options,
@@ -51,34 +50,10 @@ pub fn run(
     context: AdapterContext,
     stop: CancellationToken,
 ) -> Running {
-    let endpoint = Endpoint::with_client(&options.url, client);
-    run_at(machine_id, options, endpoint, context, stop)
-}
-
-/// As [`run`], through an endpoint that may need certificates and a password.
-pub fn run_at(
-    machine_id: String,
-    options: Options,
-    endpoint: Endpoint,
-    context: AdapterContext,
-    stop: CancellationToken,
-) -> Running {
-    run_with_rules(machine_id, options, StateRules::default(), endpoint, context, stop)
-}
-
-pub(crate) fn run_with_rules(
-    machine_id: String,
-    options: Options,
-    state_rules: StateRules,
-    endpoint: Endpoint,
-    context: AdapterContext,
-    stop: CancellationToken,
-) -> Running {
     Box::pin(async move {
         let memory = context.outbox.mark(&machine_id);
-        let mut watch = Watch::new(options.clone(), memory.as_deref());
-        watch.state_rules = state_rules;
-        let monitor = Monitor::new(machine_id, watch);
+        let monitor = Monitor::new(machine_id, Watch::new(options.clone(), memory.as_deref()));
+        let endpoint = Endpoint::new(&options.url, client, options.access.as_ref());
         let mut client = Client { options, endpoint, context, monitor, last_received: Instant::now() };
         let mut backoff = Backoff::new(RETRY.0, RETRY.1, Rng::from_system());
         // A restart is a time in which nothing was seen.
@@ -107,13 +82,12 @@ pub(crate) fn run_with_rules(
 /// Passes recorded documents through a client that never connects.
 pub(crate) async fn replay(
     options: Options,
-    state_rules: StateRules,
+
     context: AdapterContext,
     player: &mut Player,
 ) -> Result<(), StartError> {
-    let mut monitor = Monitor::new(MACHINE.to_owned(), Watch::new(options.clone(), None));
-    monitor.watch.state_rules = state_rules;
-    let endpoint = Endpoint::with_client(&options.url, client()?);
+    let monitor = Monitor::new(MACHINE.to_owned(), Watch::new(options.clone(), None));
+    let endpoint = Endpoint::new(&options.url, client()?, None);
     let mut client = Client { options, endpoint, context, monitor, last_received: Instant::now() };
     let mut backoff = Backoff::new(RETRY.0, RETRY.1, Rng::from_system());
 

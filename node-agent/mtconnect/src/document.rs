@@ -3,41 +3,46 @@
 //! Names are compared without their namespace prefix, so all versions and vendor extensions are read alike. Unknown
 //! content is skipped. Malformed, too deep or too large documents are rejected, and none causes a panic.
 
-use millpool_agent_core::text::{cut, nested};
-use millpool_messages::msg;
+use millpool_agent_core::text::cut;
+use millpool_messages::{Message, msg};
 use quick_xml::XmlVersion;
 use quick_xml::events::{BytesStart, Event};
 use quick_xml::reader::Reader;
 use std::borrow::Cow;
 
 /// Largest document that is read, bytes.
-pub const DOCUMENT_BYTES_MAX: usize = 16 << 20;
+pub(crate) const DOCUMENT_BYTES_MAX: usize = 16 << 20;
 /// Deepest nesting of elements.
-pub const DEPTH_MAX: usize = 64;
+pub(crate) const DEPTH_MAX: usize = 64;
 /// Most data items of a device.
 pub const ITEMS_MAX: usize = 20_000;
 /// Most observations taken from one document.
-pub const OBSERVATIONS_MAX: usize = 500_000;
+pub(crate) const OBSERVATIONS_MAX: usize = 500_000;
 /// An observation's value is cut off here, bytes.
-pub const VALUE_BYTES_MAX: usize = 4096;
+pub(crate) const VALUE_BYTES_MAX: usize = 4096;
 
 /// Why a document cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message())]
 pub enum DocumentError {
     /// Not XML, or not MTConnect.
-    #[error("{}", msg!(
-        "agent-xml-malformed",
-        "malformed MTConnect document: {cause}",
-        cause = nested(.0),
-    ).into_sentence())]
-    Malformed(String),
+    Malformed(Message),
     /// Over a limit.
-    #[error("{}", msg!(
-        "agent-xml-limit",
-        "MTConnect document exceeds a limit: {cause}",
-        cause = nested(.0),
-    ).into_sentence())]
-    TooLarge(String),
+    TooLarge(Message),
+}
+
+impl DocumentError {
+    /// What is wrong, in a form that can be translated.
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Malformed(cause) => {
+                msg!("agent-xml-malformed", "malformed MTConnect document: {cause}", cause)
+            }
+            Self::TooLarge(cause) => {
+                msg!("agent-xml-limit", "MTConnect document exceeds a limit: {cause}", cause)
+            }
+        }
+    }
 }
 
 /// A machine as the probe describes it.
@@ -225,15 +230,12 @@ impl Tag<'_, '_> {
 
     fn need(&self, name: &str) -> Result<String, DocumentError> {
         let missing = || {
-            DocumentError::Malformed(
-                msg!(
-                    "agent-xml-attribute",
-                    "<{element}> has no {name} attribute",
-                    element = self.name(),
-                    name
-                )
-                .into_sentence(),
-            )
+            DocumentError::Malformed(msg!(
+                "agent-xml-attribute",
+                "<{element}> has no {name} attribute",
+                element = self.name(),
+                name
+            ))
         };
         self.get(name)?.ok_or_else(missing)
     }
@@ -241,23 +243,20 @@ impl Tag<'_, '_> {
     fn number(&self, name: &str) -> Result<u64, DocumentError> {
         let text = self.need(name)?;
         let not_a_number = || {
-            DocumentError::Malformed(
-                msg!(
-                    "agent-xml-number",
-                    "<{element}> {name}={text:?} is not a number",
-                    element = self.name(),
-                    name,
-                    text
-                )
-                .into_sentence(),
-            )
+            DocumentError::Malformed(msg!(
+                "agent-xml-number",
+                "<{element}> {name}={text:?} is not a number",
+                element = self.name(),
+                name,
+                text
+            ))
         };
         text.trim().parse().map_err(|_| not_a_number())
     }
 }
 
 fn malformed(error: &dyn std::fmt::Display) -> DocumentError {
-    DocumentError::Malformed(cut(&error.to_string(), 300).to_owned())
+    DocumentError::Malformed(Message::verbatim(cut(&error.to_string(), 300)))
 }
 
 /// Visits every element and text. `visit` also learns how many elements are open.
@@ -266,15 +265,12 @@ fn walk(
     mut visit: impl FnMut(Node<'_, '_>, usize) -> Result<(), DocumentError>,
 ) -> Result<(), DocumentError> {
     if document.len() > DOCUMENT_BYTES_MAX {
-        return Err(DocumentError::TooLarge(
-            msg!(
-                "agent-xml-bytes",
-                "{bytes} bytes; the limit is {document_bytes_max}",
-                bytes = document.len(),
-                document_bytes_max = DOCUMENT_BYTES_MAX
-            )
-            .into_sentence(),
-        ));
+        return Err(DocumentError::TooLarge(msg!(
+            "agent-xml-bytes",
+            "{bytes} bytes; the limit is {document_bytes_max}",
+            bytes = document.len(),
+            document_bytes_max = DOCUMENT_BYTES_MAX
+        )));
     }
     let mut reader = Reader::from_str(document);
     reader.config_mut().allow_dangling_amp = true;
@@ -284,14 +280,11 @@ fn walk(
             Event::Start(start) => {
                 depth += 1;
                 if depth > DEPTH_MAX {
-                    return Err(DocumentError::TooLarge(
-                        msg!(
-                            "agent-xml-depth",
-                            "elements are nested more than {depth_max} deep",
-                            depth_max = DEPTH_MAX
-                        )
-                        .into_sentence(),
-                    ));
+                    return Err(DocumentError::TooLarge(msg!(
+                        "agent-xml-depth",
+                        "elements are nested more than {depth_max} deep",
+                        depth_max = DEPTH_MAX
+                    )));
                 }
                 visit(Node::Open(Tag(&start)), depth)?;
             }
@@ -315,9 +308,7 @@ fn walk(
                 visit(Node::Text(text), depth)?;
             }
             Event::Eof if depth > 0 => {
-                return Err(DocumentError::Malformed(
-                    msg!("agent-xml-truncated", "it is truncated").into_sentence(),
-                ));
+                return Err(DocumentError::Malformed(msg!("agent-xml-truncated", "it is truncated")));
             }
             Event::Eof => return Ok(()),
             Event::Decl(_) | Event::PI(_) | Event::DocType(_) | Event::Comment(_) => {}
@@ -367,21 +358,18 @@ pub fn devices(document: &str) -> Result<Vec<Device>, DocumentError> {
                     "DataItem" if open.iter().any(|parent| parent.name == "Agent") => {}
                     "DataItem" => {
                         let outside = || {
-                            DocumentError::Malformed(
-                                msg!("agent-xml-stray-item", "a DataItem is outside any Device")
-                                    .into_sentence(),
-                            )
+                            DocumentError::Malformed(msg!(
+                                "agent-xml-stray-item",
+                                "a DataItem is outside any Device"
+                            ))
                         };
                         let device = device_at.and_then(|at| devices.get_mut(at)).ok_or_else(outside)?;
                         if device.items.len() >= ITEMS_MAX {
-                            return Err(DocumentError::TooLarge(
-                                msg!(
-                                    "agent-xml-items",
-                                    "more than {items_max} data items",
-                                    items_max = ITEMS_MAX
-                                )
-                                .into_sentence(),
-                            ));
+                            return Err(DocumentError::TooLarge(msg!(
+                                "agent-xml-items",
+                                "more than {items_max} data items",
+                                items_max = ITEMS_MAX
+                            )));
                         }
                         device.items.push(data_item(&tag, &open)?);
                     }
@@ -400,9 +388,10 @@ pub fn devices(document: &str) -> Result<Vec<Device>, DocumentError> {
         Ok(())
     })?;
     if !recognised {
-        return Err(DocumentError::Malformed(
-            msg!("agent-xml-not-devices", "it is not an MTConnectDevices document").into_sentence(),
-        ));
+        return Err(DocumentError::Malformed(msg!(
+            "agent-xml-not-devices",
+            "it is not an MTConnectDevices document"
+        )));
     }
     Ok(devices)
 }
@@ -522,8 +511,7 @@ impl Reading {
                             "agent-xml-observations",
                             "more than {observations_max} observations",
                             observations_max = OBSERVATIONS_MAX
-                        )
-                        .into_sentence();
+                        );
                         return Err(DocumentError::TooLarge(what));
                     }
                     self.open = Some((observation(tag, name, item_id, self.header)?, depth));
@@ -559,9 +547,7 @@ impl Reading {
         }
         let header = self.header.filter(|_| self.is_streams);
         let header = header.ok_or_else(|| {
-            DocumentError::Malformed(
-                msg!("agent-xml-not-streams", "it is not an MTConnectStreams document").into_sentence(),
-            )
+            DocumentError::Malformed(msg!("agent-xml-not-streams", "it is not an MTConnectStreams document"))
         })?;
         self.observations.sort_by_key(|observation| observation.seq);
         Ok(Document::Streams(Header { told: self.told, ..header }, self.observations))
@@ -587,11 +573,8 @@ fn observation(
     header: Option<Header>,
 ) -> Result<Observation, DocumentError> {
     let stamp = tag.need("timestamp")?;
-    let not_a_time = || {
-        DocumentError::Malformed(
-            msg!("agent-xml-timestamp", "invalid timestamp {stamp:?}", stamp).into_sentence(),
-        )
-    };
+    let not_a_time =
+        || DocumentError::Malformed(msg!("agent-xml-timestamp", "invalid timestamp {stamp:?}", stamp));
     let level = match name {
         "Unavailable" => Some(Level::Unavailable),
         "Normal" => Some(Level::Normal),

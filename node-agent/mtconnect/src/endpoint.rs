@@ -5,7 +5,8 @@ use crate::error::AdapterError;
 use millpool_agent_core::identity::Identity;
 use millpool_agent_core::text::cut;
 use millpool_agent_core::{recording, tls};
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use reqwest::{Certificate, Client, Response, StatusCode};
 use std::time::Duration;
 
@@ -50,21 +51,15 @@ pub(super) fn client(ca_pem: Option<&[u8]>) -> Result<Client, reqwest::Error> {
 }
 
 /// Whether PEM text holds certificates that a client can trust.
-pub fn is_authority(ca_pem: &[u8]) -> bool {
+pub(crate) fn is_authority(ca_pem: &[u8]) -> bool {
     Certificate::from_pem_bundle(ca_pem).is_ok_and(|all| !all.is_empty()) && client(Some(ca_pem)).is_ok()
 }
 
 impl Endpoint {
-    /// The agent at `url`.
-    pub fn new(url: &str, access: &Access) -> Result<Self, reqwest::Error> {
-        Ok(Self {
-            identity: access.identity.clone(),
-            ..Self::with_client(url, client(access.ca_pem.as_deref())?)
-        })
-    }
-
-    pub(super) fn with_client(url: &str, client: Client) -> Self {
-        Self { url: url.to_owned(), client, identity: Identity::Anonymous }
+    /// The agent at `url`. `client` must trust the authority in `access`.
+    pub fn new(url: &str, client: Client, access: Option<&Access>) -> Self {
+        let identity = access.map_or(Identity::Anonymous, |access| access.identity.clone());
+        Self { url: url.to_owned(), client, identity }
     }
 
     /// Requests a whole document.
@@ -105,16 +100,14 @@ pub(super) async fn whole(mut response: Response) -> Result<String, AdapterError
         tokio::time::timeout(DOCUMENT_MAX, read).await.map_err(|_| AdapterError::TooLate(DOCUMENT_MAX))??;
     let text = text(&body);
     if !status.is_success() && !text.contains("MTConnectError") {
-        return Err(AdapterError::Http(
-            msg!("agent-http-status", "HTTP status {status}", status).into_sentence(),
-        ));
+        return Err(AdapterError::Http(msg!("agent-http-status", "HTTP status {status}", status)));
     }
     Ok(text)
 }
 
 /// Decodes a document. Invalid bytes, such as a GBK alarm text, are replaced and spoil only their own value.
 pub(super) fn text(bytes: &[u8]) -> String {
-    String::from_utf8_lossy(bytes).trim_start_matches('\u{feff}').to_owned()
+    encoding_rs::UTF_8.decode(bytes).0.into_owned()
 }
 
 pub(super) fn http(error: &reqwest::Error) -> AdapterError {
@@ -128,15 +121,13 @@ pub(super) fn http(error: &reqwest::Error) -> AdapterError {
     if words.contains("peer certificate") {
         AdapterError::Certificate(words)
     } else {
-        AdapterError::Http(words)
+        AdapterError::Http(Message::verbatim(words))
     }
 }
 
 /// A device's name in a URL.
 pub(crate) fn encode(name: &str) -> String {
-    let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte);
-    let each = name
-        .bytes()
-        .map(|byte| if plain(byte) { (byte as char).to_string() } else { format!("%{byte:02X}") });
-    each.collect()
+    const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
+
+    utf8_percent_encode(name, ESCAPED).to_string()
 }

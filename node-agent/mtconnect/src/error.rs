@@ -5,33 +5,17 @@ use crate::multipart::MultipartError;
 use crate::signals::MappingError;
 use millpool_agent_core::fault::Fault;
 use millpool_agent_core::outbox::OutboxError;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use std::time::Duration;
 
 /// Why the connection failed.
 #[derive(Debug, thiserror::Error)]
+#[error("{}", self.message())]
 pub(crate) enum AdapterError {
-    #[error("{}", msg!(
-        "agent-mtconnect-denied",
-        "the MTConnect agent denied access: HTTP status {status}",
-        status = .0,
-    ).into_sentence())]
     Denied(reqwest::StatusCode),
-    #[error("{0}")]
     Certificate(String),
-    #[error("{0}")]
-    Http(String),
-    #[error("{}", msg!(
-        "agent-timeout",
-        "no response within {time}",
-        time = format!("{:?}", .0),
-    ).into_sentence())]
+    Http(Message),
     TooLate(Duration),
-    #[error("{}", msg!(
-        "agent-response-size",
-        "the response exceeds {max} bytes",
-        max = document::DOCUMENT_BYTES_MAX,
-    ).into_sentence())]
     TooLarge,
     #[error(transparent)]
     Document(#[from] DocumentError),
@@ -39,37 +23,67 @@ pub(crate) enum AdapterError {
     Multipart(#[from] MultipartError),
     #[error(transparent)]
     Mapping(#[from] MappingError),
-    #[error("{}", msg!(
-        "agent-device-missing",
-        "device {wanted:?} was not found; the MTConnect agent has {there}",
-        wanted,
-        there,
-    ).into_sentence())]
-    Device { wanted: String, there: String },
-    #[error("{}", msg!(
-        "agent-mtconnect-error",
-        "the MTConnect agent returned an error: {code} {text}",
-        code,
-        text,
-    ).into_sentence())]
-    Refused { code: String, text: String },
-    #[error("{}", msg!("agent-stream-ended", "the stream ended").into_sentence())]
+    Device {
+        wanted: String,
+        there: String,
+    },
+    Refused {
+        code: String,
+        text: String,
+    },
     Ended,
     #[error(transparent)]
     Outbox(#[from] OutboxError),
 }
 
 impl AdapterError {
+    /// What is wrong, in a form that can be translated.
+    pub(crate) fn message(&self) -> Message {
+        match self {
+            Self::Denied(status) => msg!(
+                "agent-mtconnect-denied",
+                "the MTConnect agent denied access: HTTP status {status}",
+                status
+            ),
+            Self::Certificate(error) => Message::verbatim(error),
+            Self::Http(message) => message.clone(),
+            Self::TooLate(time) => {
+                msg!("agent-timeout", "no response within {time}", time = format!("{time:?}"))
+            }
+            Self::TooLarge => msg!(
+                "agent-response-size",
+                "the response exceeds {max} bytes",
+                max = document::DOCUMENT_BYTES_MAX
+            ),
+            Self::Document(error) => error.message(),
+            Self::Multipart(error) => error.message(),
+            Self::Mapping(error) => error.message(),
+            Self::Device { wanted, there } => msg!(
+                "agent-device-missing",
+                "device {wanted:?} was not found; the MTConnect agent has {there}",
+                wanted,
+                there
+            ),
+            Self::Refused { code, text } => msg!(
+                "agent-mtconnect-error",
+                "the MTConnect agent returned an error: {code} {text}",
+                code,
+                text
+            ),
+            Self::Ended => msg!("agent-stream-ended", "the stream ended"),
+            Self::Outbox(error) => Message::verbatim(error),
+        }
+    }
+
     pub(crate) fn fault(&self) -> Fault {
         let (code, remedy) = match self {
-            Self::Mapping(_) | Self::Device { .. } => return Fault::mapping(self),
+            Self::Mapping(_) | Self::Device { .. } => return Fault::mapping(self.message()),
             Self::Denied(_) => (
                 "access_denied",
                 msg!(
                     "agent-mtconnect-denied-remedy",
                     "set `user` and `password_file` to an account that the server accepts"
-                )
-                .into_sentence(),
+                ),
             ),
             Self::Certificate(_) => (
                 "certificate",
@@ -77,8 +91,7 @@ impl AdapterError {
                     "agent-mtconnect-certificate-remedy",
                     "set `ca_file` to the server's CA certificate, or to its own if that is \
                      self-signed; the server's certificate must be valid for the host in `url`"
-                )
-                .into_sentence(),
+                ),
             ),
             Self::Document(_) | Self::Multipart(_) | Self::TooLarge | Self::Refused { .. } => (
                 "bad_response",
@@ -86,11 +99,28 @@ impl AdapterError {
                     "agent-mtconnect-url-remedy",
                     "check that `url` is the MTConnect agent's base address, without a device name, \
                      /probe or /current"
-                )
-                .into_sentence(),
+                ),
             ),
-            _ => return Fault::no_connection(self),
+            _ => return Fault::no_connection(self.message()),
         };
-        Fault::new(code, self.to_string(), remedy)
+        Fault::new(code, self.message(), remedy)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use millpool_messages::Arg;
+
+    #[test]
+    fn a_fault_keeps_its_cause_translatable() {
+        let truncated = document::devices("<MTConnectDevices>").unwrap_err();
+        let message = AdapterError::from(truncated).fault().message;
+
+        assert_eq!(message.english(), "malformed MTConnect document: it is truncated");
+        assert_eq!(message.id(), "agent-xml-malformed");
+        assert!(
+            matches!(message.arg("cause"), Some(Arg::Message(cause)) if cause.id() == "agent-xml-truncated")
+        );
     }
 }

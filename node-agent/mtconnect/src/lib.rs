@@ -24,8 +24,8 @@ pub mod signals;
 mod tests;
 pub mod watch;
 
-pub use client::{client, run, run_at};
+pub use client::{client, run};
 pub use endpoint::Access;
 pub use options::Options;
-pub use protocol::{Mtconnect, Settings};
+pub use protocol::Settings;
 pub use signals::Signal;

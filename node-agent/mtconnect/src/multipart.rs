@@ -4,30 +4,20 @@
 
 use crate::document::DOCUMENT_BYTES_MAX;
 use bytes::{Buf, Bytes, BytesMut};
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 
 /// Largest head of a part, bytes.
-pub const HEAD_BYTES_MAX: usize = 8 << 10;
+pub(crate) const HEAD_BYTES_MAX: usize = 8 << 10;
 /// Longest boundary, as RFC 2046 has it.
-pub const BOUNDARY_BYTES_MAX: usize = 70;
+pub(crate) const BOUNDARY_BYTES_MAX: usize = 70;
 
 /// Why a stream cannot be read on.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message())]
 pub enum MultipartError {
     /// The content type is not multipart, or names no boundary.
-    #[error("{}", msg!(
-        "agent-multipart-type",
-        "not a multipart stream: content type {content_type:?}",
-        content_type = .0,
-    ).into_sentence())]
     NotMultipart(String),
     /// Something has no end within its limit.
-    #[error("{}", msg!(
-        "agent-multipart-size",
-        "multipart stream: {what} exceeds {max} bytes",
-        what,
-        max = *max,
-    ).into_sentence())]
     TooLarge {
         /// What.
         what: &'static str,
@@ -35,12 +25,26 @@ pub enum MultipartError {
         max: usize,
     },
     /// A part's head cannot be understood.
-    #[error("{}", msg!(
-        "agent-multipart-header",
-        "multipart stream: malformed header: {header}",
-        header = .0,
-    ).into_sentence())]
     Malformed(String),
+}
+
+impl MultipartError {
+    /// What is wrong, in a form that can be translated.
+    pub fn message(&self) -> Message {
+        match self {
+            Self::NotMultipart(content_type) => msg!(
+                "agent-multipart-type",
+                "not a multipart stream: content type {content_type:?}",
+                content_type
+            ),
+            Self::TooLarge { what, max } => {
+                msg!("agent-multipart-size", "multipart stream: {what} exceeds {max} bytes", what, max)
+            }
+            Self::Malformed(header) => {
+                msg!("agent-multipart-header", "multipart stream: malformed header: {header}", header)
+            }
+        }
+    }
 }
 
 /// Where in the stream the reader is.

@@ -1,23 +1,24 @@
 //! Probes an MTConnect agent: its devices, and the current value of each signal.
 
 use crate::document::{self, Device, Document, Observation, Seen};
-use crate::endpoint::{Endpoint, encode};
+use crate::endpoint::{self, Endpoint, encode};
 use crate::signals::{self, Signals};
 use crate::{Access, Signal};
 use millpool_agent_core::mapping::{SignalFile, state_name};
-use millpool_agent_core::probe::{Flags, Report};
+use millpool_agent_core::probe::{Report, Request};
 use std::collections::BTreeMap;
 
-pub(super) async fn probe(flags: &Flags, report: &mut Report) -> Result<(), String> {
-    let mut url = flags.url.trim_end_matches('/').trim_end_matches("/probe").trim_end_matches("/current");
-    let access = Access { ca_pem: flags.authority()?, identity: flags.identity()? };
-    let open = |url: &str| Endpoint::new(url, &access).map_err(|error| format!("--ca-file: {error}"));
-    let mut endpoint = open(url)?;
+pub(super) async fn probe(request: &Request, report: &mut Report) -> Result<(), String> {
+    let mut url = request.url.trim_end_matches('/').trim_end_matches("/probe").trim_end_matches("/current");
+    let access = Access { ca_pem: request.authority()?, identity: request.identity()? };
+    let client = endpoint::client(access.ca_pem.as_deref()).map_err(|error| format!("--ca-file: {error}"))?;
+    let open = |url: &str| Endpoint::new(url, client.clone(), Some(&access));
+    let mut endpoint = open(url);
     let text = endpoint.get("probe").await.map_err(|trouble| trouble.fault().to_string())?;
     let devices = document::devices(&text).map_err(|error| error.to_string())?;
     // The adapter appends the device's name itself, so a device's own URL would not work in the configuration.
     if let Some(base) = without_device(url, &devices) {
-        let at_base = open(base)?;
+        let at_base = open(base);
         if at_base.get("probe").await.is_ok_and(|text| document::devices(&text).is_ok()) {
             (url, endpoint) = (base, at_base);
         }
@@ -64,7 +65,7 @@ pub(super) async fn probe(flags: &Flags, report: &mut Report) -> Result<(), Stri
         for fault in values.diagnose(&mapping).into_iter().chain(values.why_unknown()) {
             report.note(format!("  {fault}"));
         }
-        report.machine(device.label(), "mtconnect", flags);
+        report.machine(device.label(), "mtconnect", request);
         report.set("url", url);
         report.set("device", device.label());
         if let Some(item) = counter {

@@ -1,9 +1,10 @@
 //! MTConnect settings and startup.
 
-use crate::client::{client, run_with_rules};
-use crate::endpoint::{self, Access, Endpoint};
+use crate::client::{client, run};
+use crate::endpoint::{self, Access};
 use crate::options::Options;
 use crate::signals::Signal;
+use millpool_agent_core::address::is_loopback;
 use millpool_agent_core::context::AdapterContext;
 use millpool_agent_core::event::Power;
 use millpool_agent_core::fault::Fault;
@@ -12,17 +13,17 @@ use millpool_agent_core::mapping::SignalFile;
 use millpool_agent_core::probe::{Report, Request};
 use millpool_agent_core::protocol::{Host, Protocol, StartError};
 use millpool_agent_core::replay::Player;
-use millpool_agent_core::settings::{Problems, identity, ignored, is_loopback, rules, signals, time};
+use millpool_agent_core::settings::{Problems, identity, ignored, rules, signals, time};
 use millpool_agent_core::state_rules::{RuleSetting, StateRules};
 use millpool_agent_core::versioned::Unreadable;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use url::Url;
 
 /// `[agent.machine.mtconnect]`
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct Settings {
     /// The MTConnect agent, e.g. `http://10.1.2.3:5000`.
     pub url: String,
@@ -60,25 +61,7 @@ pub struct Settings {
     pub down_after_s: Option<u32>,
 }
 
-/// A machine that is read through MTConnect.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Mtconnect {
-    /// What is read.
-    pub options: Options,
-    /// Certificates and credentials, if the server needs any.
-    pub access: Option<Access>,
-    state_rules: StateRules,
-}
-
-impl Mtconnect {
-    /// A machine with these options, and defaults otherwise.
-    pub fn new(options: Options, access: Option<Access>) -> Self {
-        Self { options, access, state_rules: StateRules::default() }
-    }
-}
-
-impl Protocol for Mtconnect {
+impl Protocol for Options {
     type Settings = Settings;
     const REQUIRED: Option<&'static str> = Some("`url`");
     const SCHEMES: &'static [(&'static str, Option<u16>)] = &[("http", None), ("https", None)];
@@ -90,28 +73,24 @@ impl Protocol for Mtconnect {
         power: Option<Power>,
         problems: &mut Problems,
     ) -> Option<Self> {
-        let (options, access) = (options(field, own, power, problems)?, access(field, own, problems)?);
-        let is_needed = access.ca_pem.is_some() || access.identity != Identity::Anonymous;
-        let state_rules =
-            StateRules::configure(field, (&own.inputs, &own.rules, own.hold_ms), &own.signals, problems)?;
-        Some(Self { options, access: is_needed.then_some(access), state_rules })
+        options(field, own, power, problems)
     }
 
     fn start(machines: Vec<(String, Self)>, host: &mut dyn Host) -> Result<(), StartError> {
         let shared = client()?;
-        for (id, Self { options, access, state_rules }) in machines {
-            let endpoint = match &access {
-                Some(access) => Endpoint::new(&options.url, access)?,
-                None => Endpoint::with_client(&options.url, shared.clone()),
+        for (id, options) in machines {
+            let client = match options.access.as_ref().and_then(|access| access.ca_pem.as_deref()) {
+                Some(ca_pem) => endpoint::client(Some(ca_pem))?,
+                None => shared.clone(),
             };
             let context = host.context(&[&id], false);
-            host.spawn(run_with_rules(id, options, state_rules, endpoint, context, host.stop()));
+            host.spawn(run(id, options, client, context, host.stop()));
         }
         Ok(())
     }
 
     fn ignored_settings(&self) -> Vec<Fault> {
-        let each = self.options.signals.iter().flat_map(|(signal, table)| {
+        let each = self.signals.iter().flat_map(|(signal, table)| {
             let uses_values = table.values.values().all(|word| signal.accepts(word));
             ignored(signal.name(), table, [uses_values, signal.is_number(), true])
         });
@@ -123,19 +102,20 @@ impl Protocol for Mtconnect {
     }
 
     async fn replay(self, context: AdapterContext, player: &mut Player) -> Result<(), StartError> {
-        crate::client::replay(self.options, self.state_rules, context, player).await
+        crate::client::replay(self, context, player).await
     }
 
     async fn probe(request: &Request, report: &mut Report) -> Result<(), String> {
-        crate::probe::probe(&request.flags, report).await
+        crate::probe::probe(request, report).await
     }
 }
 
 fn options(field: &str, own: &Settings, power: Option<Power>, problems: &mut Problems) -> Option<Options> {
     let url = own.url.trim_end_matches('/');
-    if url.strip_prefix("http://").or(url.strip_prefix("https://")).is_none_or(str::is_empty) {
+    let Some(parsed) = Url::parse(url).ok().filter(|url| ["http", "https"].contains(&url.scheme())) else {
         return problems.wrong(&format!("{field}.url"), url, "http://host:port or https://host:port");
-    }
+    };
+
     let mut signals = signals(field, &own.signals, &Signal::NAMED, problems);
     for name in &own.ignore {
         let optional = Signal::NAMED.iter().filter(|(signal, _)| *signal != Signal::Execution);
@@ -155,36 +135,43 @@ fn options(field: &str, own: &Settings, power: Option<Power>, problems: &mut Pro
     let interval_ms =
         problems.within(&format!("{field}.interval_ms"), own.interval_ms.unwrap_or(100), 0, 60_000);
     let rules = rules(field, [own.progress_s, own.down_after_s], own.follow_dispatch, power, problems);
+    let time = time(field, own.time.as_deref(), problems)?;
+    let access = access(field, own, &parsed, problems)?;
+    let state_rules =
+        StateRules::configure(field, (&own.inputs, &own.rules, own.hold_ms), &own.signals, problems)?;
+
+    let is_needed = access.ca_pem.is_some() || access.identity != Identity::Anonymous;
     Some(Options {
         url: url.to_owned(),
+        access: is_needed.then_some(access),
         device: own.device.clone(),
         heartbeat_ms,
         interval_ms,
-        time: time(field, own.time.as_deref(), problems)?,
+        time,
         signals,
         conditions: own.conditions.clone(),
         rules,
+        state_rules,
     })
 }
 
-fn access(field: &str, own: &Settings, problems: &mut Problems) -> Option<Access> {
-    let plain = own.url.strip_prefix("http://");
+fn access(field: &str, own: &Settings, url: &Url, problems: &mut Problems) -> Option<Access> {
+    let is_plain = url.scheme() == "http";
     let ca_field = format!("{field}.ca_file");
-    let ca_pem = match (plain, &own.ca_file) {
-        (Some(_), None) => None,
-        (Some(_), Some(path)) => problems.wrong(&ca_field, path, "no ca_file with http://; use https://")?,
-        (None, None) => problems.wrong(
+    let ca_pem = match (is_plain, &own.ca_file) {
+        (true, None) => None,
+        (true, Some(path)) => problems.wrong(&ca_field, path, "no ca_file with http://; use https://")?,
+        (false, None) => problems.wrong(
             &ca_field,
             "none",
             "a PEM file with the server's CA certificate, which https:// requires",
         )?,
-        (None, Some(path)) => match problems.file(&ca_field, path)? {
+        (false, Some(path)) => match problems.file(&ca_field, path)? {
             pem if endpoint::is_authority(&pem) => Some(pem),
             _ => problems.wrong(&ca_field, path, "a PEM file with at least one certificate")?,
         },
     };
-    let is_remote = |rest: &&str| !rest.split('/').next().is_some_and(is_loopback);
-    let readable = plain.filter(is_remote).map(|_| "http:// to another host");
+    let readable = (is_plain && !is_loopback(url)).then_some("http:// to another host");
     Some(Access {
         ca_pem,
         identity: identity(field, own.user.as_deref(), own.password_file.as_deref(), readable, problems)?,

@@ -19,13 +19,10 @@ use quick_xml::escape::escape;
 use serde::Deserialize;
 use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::fmt::Write as _;
-use std::io::Read;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
-/// Largest recording, uncompressed.
-const RECORDING_BYTES_MAX: u64 = 1 << 30;
 /// Observations in one answer, at most.
 const COUNT_MAX: u64 = 100_000;
 /// Between the parts of a stream.
@@ -47,9 +44,6 @@ pub enum ReplayError {
         /// What there is.
         there: String,
     },
-    /// The recording cannot be read.
-    #[error("cannot read the recording: {0}")]
-    Recording(#[from] std::io::Error),
     /// The recording holds nothing about the device.
     #[error("the recording has no observation of device {0:?}")]
     Nothing(String),
@@ -127,14 +121,13 @@ struct Inner {
 pub struct Replay(Arc<Inner>);
 
 impl Replay {
-    /// For a device model and a recording, which may be gzipped.
-    pub fn new(devices_xml: &str, recording: &[u8], options: Options) -> Result<Self, ReplayError> {
+    /// For a device model and a recording of SHDR lines.
+    pub fn new(devices_xml: &str, recording: &str, options: Options) -> Result<Self, ReplayError> {
         let devices = document::devices(devices_xml)?;
         let there = devices.iter().map(|device| device.name.clone()).collect::<Vec<_>>().join(", ");
         let device = devices.into_iter().find(|device| device.name == options.device);
         let device = device.ok_or_else(|| ReplayError::NoDevice { wanted: options.device.clone(), there })?;
-        let text = unpack(recording)?;
-        let lines = read_lines(&text, &device, &options);
+        let lines = read_lines(recording, &device, &options);
         if lines.is_empty() {
             return Err(ReplayError::Nothing(options.device));
         }
@@ -450,16 +443,6 @@ async fn next_part(mut streaming: Streaming) -> Option<(std::io::Result<Bytes>, 
     let part =
         format!("--{BOUNDARY}\r\nContent-type: text/xml\r\nContent-length: {length}\r\n\r\n{document}\r\n");
     Some((Ok(Bytes::from(part)), streaming))
-}
-
-fn unpack(recording: &[u8]) -> Result<String, std::io::Error> {
-    let mut bytes = Vec::new();
-    if recording.starts_with(&[0x1f, 0x8b]) {
-        flate2::read::GzDecoder::new(recording).take(RECORDING_BYTES_MAX).read_to_end(&mut bytes)?;
-    } else {
-        bytes.extend_from_slice(recording);
-    }
-    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
 /// Reads SHDR lines: `time|item|value|item|value...`, or for a condition

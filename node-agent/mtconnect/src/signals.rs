@@ -31,7 +31,7 @@ use crate::document::{DataItem, Device, Level, Observation, Seen};
 use millpool_agent_core::fault::Fault;
 use millpool_agent_core::mapping::{SignalTable, meaning, state_named};
 use millpool_agent_core::text::cut;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::MachineState;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -91,7 +91,7 @@ impl Signal {
     }
 
     /// Whether its values are numbers.
-    pub fn is_number(self) -> bool {
+    pub(crate) fn is_number(self) -> bool {
         matches!(self, Self::PartCount | Self::Load | Self::Power | Self::Energy)
     }
 
@@ -217,15 +217,9 @@ fn has_speed(item: &DataItem, device: &Device) -> bool {
 
 /// Why a device cannot be read as the config says.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message())]
 pub enum MappingError {
     /// A mapped name is not in the model.
-    #[error("{}", msg!(
-        "agent-item-missing",
-        "{signal} is mapped to {wanted:?}, which the device does not have; it has {there}",
-        signal,
-        wanted,
-        there,
-    ).into_sentence())]
     NoItem {
         /// The signal, or `conditions`.
         signal: String,
@@ -235,14 +229,6 @@ pub enum MappingError {
         there: String,
     },
     /// The item has another unit.
-    #[error("{}", msg!(
-        "agent-item-unit",
-        "{signal} is mapped to {item:?}, whose unit is {found:?}, but the mapping expects {wanted:?}",
-        signal,
-        item,
-        found,
-        wanted,
-    ).into_sentence())]
     Unit {
         /// The signal.
         signal: &'static str,
@@ -254,15 +240,38 @@ pub enum MappingError {
         wanted: String,
     },
     /// No item gives the state.
-    #[error("{}", msg!(
-        "agent-no-execution",
-        "the device has no data item of type EXECUTION; map `execution` to one of {there}",
-        there,
-    ).into_sentence())]
     NoExecution {
         /// The available alternatives.
         there: String,
     },
+}
+
+impl MappingError {
+    /// What is wrong, in a form that can be translated.
+    pub fn message(&self) -> Message {
+        match self {
+            Self::NoItem { signal, wanted, there } => msg!(
+                "agent-item-missing",
+                "{signal} is mapped to {wanted:?}, which the device does not have; it has {there}",
+                signal,
+                wanted,
+                there
+            ),
+            Self::Unit { signal, item, found, wanted } => msg!(
+                "agent-item-unit",
+                "{signal} is mapped to {item:?}, whose unit is {found:?}, but the mapping expects {wanted:?}",
+                signal,
+                item,
+                found,
+                wanted
+            ),
+            Self::NoExecution { there } => msg!(
+                "agent-no-execution",
+                "the device has no data item of type EXECUTION; map `execution` to one of {there}",
+                there
+            ),
+        }
+    }
 }
 
 /// The data items that stand for signals.
@@ -342,7 +351,7 @@ impl Mapping {
     }
 
     /// A checksum of the mapping. It is stored, so it must stay the same across releases.
-    pub fn checksum(&self) -> u32 {
+    pub(crate) fn checksum(&self) -> u32 {
         let items = self.items.iter();
         let items = items.map(|(item, (signal, scale))| format!("{}={item}*{scale}\n", signal.name()));
         let conditions = self.conditions.keys().map(|item| format!("{item}\n"));
@@ -559,7 +568,7 @@ impl Signals {
     }
 
     /// Starts over from the observations of a `current` document, and returns the signals that they were about.
-    pub fn take_current(&mut self, mapping: &Mapping, seen: &[Observation]) -> Vec<Signal> {
+    pub(crate) fn take_current(&mut self, mapping: &Mapping, seen: &[Observation]) -> Vec<Signal> {
         let counter = std::mem::take(&mut self.counter);
         *self = Self { counter, was_available: self.was_available, ..Self::new(mapping) };
         seen.iter().filter_map(|observation| self.read(mapping, observation, true)).collect()
@@ -691,16 +700,16 @@ impl Signals {
     }
 
     /// Why the machine is blocked: the active faults, or the emergency stop.
-    pub fn faults(&self) -> String {
+    pub fn faults(&self) -> Option<Message> {
         if self.faults.is_empty() && self.value(Signal::EmergencyStop) == Some("TRIGGERED") {
-            return msg!("agent-emergency-stop", "emergency stop").into_sentence();
+            return Some(msg!("agent-emergency-stop", "emergency stop"));
         }
 
         let is_described = |(key, text): (&String, &String)| !native_code(key).is_empty() || !text.is_empty();
         if !self.faults.is_empty() && !self.faults.values().flatten().any(is_described) {
             let alarm = msg!("agent-alarm", "fault");
             let items = Vec::from_iter(self.faulting_items()).join(", ");
-            return msg!("agent-alarm-in", "{alarm} in {items}", alarm, items).into_sentence();
+            return Some(msg!("agent-alarm-in", "{alarm} in {items}", alarm, items));
         }
 
         let describe = |item: &String, key: &str, text: &str| {
@@ -711,7 +720,8 @@ impl Signals {
             .faults
             .iter()
             .flat_map(|(item, standing)| standing.iter().map(move |(key, text)| describe(item, key, text)));
-        Vec::from_iter(BTreeSet::from_iter(each)).join("; ")
+        let alarms = Vec::from_iter(BTreeSet::from_iter(each)).join("; ");
+        (!alarms.is_empty()).then(|| Message::verbatim(alarms))
     }
 
     /// The id of each condition at FAULT, with its native code.

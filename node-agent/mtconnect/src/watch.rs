@@ -18,6 +18,7 @@ use millpool_agent_core::job::Observation as JobObservation;
 use millpool_agent_core::samples::{Reading, Readings};
 use millpool_agent_core::state_rules::StateRules;
 use millpool_agent_core::versioned::{self, Unreadable};
+use millpool_messages::Message;
 use millpool_proto::v1::MachineState;
 use serde::{Deserialize, Serialize};
 
@@ -70,7 +71,7 @@ impl Watch {
             memory,
             readings,
             buffer_size: u64::MAX,
-            state_rules: StateRules::default(),
+            state_rules: options.state_rules,
             has_inputs: false,
         }
     }
@@ -91,12 +92,12 @@ impl Watch {
     }
 
     /// Whether the stream can be resumed. After a mapping change it cannot, because unchanged values are not sent again.
-    pub fn reads_on(&self) -> bool {
+    pub(crate) fn reads_on(&self) -> bool {
         self.memory.next_seq > 0 && [0, self.mapping.checksum()].contains(&self.memory.mapping)
     }
 
     /// The server's buffer size, if reported. It also limits the observations in one response.
-    pub fn buffer_size(&self) -> u64 {
+    pub(crate) fn buffer_size(&self) -> u64 {
         self.buffer_size
     }
 
@@ -241,7 +242,7 @@ impl Source for Watch {
         self.memory.signals.is_available()
     }
 
-    fn alarms(&self) -> String {
+    fn alarms(&self) -> Option<Message> {
         self.memory.signals.faults()
     }
 
@@ -311,6 +312,8 @@ mod tests {
             signals: BTreeMap::new(),
             conditions: None,
             rules: Rules::default(),
+            access: None,
+            state_rules: StateRules::default(),
         }
     }
 

@@ -1,6 +1,5 @@
 //! The connection loop: reads, reconnects, and passes values to each machine's watch.
 
-use crate::access::Access;
 use crate::discover::{self, Found};
 use crate::error::AdapterError;
 use crate::jobs::JobControl;
@@ -11,15 +10,15 @@ use crate::session::{News, Open};
 use crate::space::Space;
 use crate::value::{millis, seen};
 use crate::watch::{Seen, Watch};
-use millpool_agent_core::command::{Answer, CommandOutcome, MachineCommand, Verb};
+use millpool_agent_core::command::{Answer, CommandOutcome, MachineCommand};
 use millpool_agent_core::context::{AdapterContext, Call, Monitor, Running, Visibility, Watched};
 use millpool_agent_core::event::{MachineEvent, Time};
 use millpool_agent_core::manual_report::ReportRequest;
 use millpool_agent_core::outbox::OutboxError;
 use millpool_agent_core::recording::{self, Entry};
 use millpool_agent_core::rng::{Backoff, Rng};
-use millpool_agent_core::state_rules::StateRules;
-use millpool_messages::msg;
+use millpool_agent_core::verb::Verb;
+use millpool_messages::{Message, msg};
 use opcua_types::{AttributeId, DataValue, ReadValueId, VariableId, Variant};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -47,28 +46,16 @@ pub fn run(
     context: AdapterContext,
     stop: CancellationToken,
 ) -> Running {
-    let machines = machines.into_iter().map(|(id, options)| (id, (options, StateRules::default())));
-    run_with((server, Access::default()), machines.collect(), pki, context, stop)
-}
-
-pub(crate) fn run_with(
-    (server, access): (Server, Access),
-    machines: Vec<(String, (MachineOptions, StateRules))>,
-    pki: Pki,
-    context: AdapterContext,
-    stop: CancellationToken,
-) -> Running {
     Box::pin(async move {
         let now = Instant::now();
-        let machines = machines.into_iter().map(|(id, (options, state_rules))| {
+        let machines = machines.into_iter().map(|(id, options)| {
             let memory = context.outbox.mark(&id);
             let mut monitor = Monitor::new(id, Watch::new(options.rules, memory.as_deref()));
-            monitor.watch.state_rules = state_rules;
+            monitor.watch.state_rules = options.state_rules.clone();
             Machine { monitor, options, control: None, variables: 0..0, phase: Phase::Missing { again: now } }
         });
         let mut client = Client {
             server,
-            access,
             pki,
             machines: machines.collect(),
             context,
@@ -123,7 +110,6 @@ struct Machine {
 
 /// The connection to one server.
 struct Client {
-    access: Access,
     server: Server,
     pki: Pki,
     machines: Vec<Machine>,
@@ -142,15 +128,15 @@ impl Client {
     /// Opens a session and reads until something goes wrong, or `stop`.
     async fn run_session(&mut self, stop: &CancellationToken, backoff: &mut Backoff) -> AdapterError {
         let opened = tokio::select! {
-            () = stop.cancelled() => return AdapterError::Refused("stopped".to_owned()),
-            opened = Open::connect_with(&self.server, &self.access, &self.pki) => opened,
+            () = stop.cancelled() => return AdapterError::Refused(Message::verbatim("stopped")),
+            opened = Open::connect(&self.server, &self.pki) => opened,
         };
         let mut open = match opened {
             Ok(open) => open,
             Err(error) => return error,
         };
         let error = tokio::select! {
-            () = stop.cancelled() => AdapterError::Refused("stopped".to_owned()),
+            () = stop.cancelled() => AdapterError::Refused(Message::verbatim("stopped")),
             error = self.read(&mut open, backoff) => error,
         };
         if let AdapterError::Outbox(_) = error {
@@ -225,8 +211,7 @@ impl Client {
             if !due(&self.machines[at]) {
                 continue;
             }
-            let Machine { options, monitor, .. } = &self.machines[at];
-            match discover::find_with_inputs(&mut space, options, &monitor.watch.state_rules).await {
+            match discover::find(&mut space, &self.machines[at].options).await {
                 Ok(found) => there.push((at, found)),
                 Err(error) if error.is_slow() => {
                     let machine = &mut self.machines[at];
@@ -361,16 +346,12 @@ impl Client {
         let machine = self.machines.iter_mut().find(|machine| machine.monitor.id == command.machine_id);
         let watched = machine.filter(|machine| machine.phase == Phase::Watching);
         let Some(machine) = watched else {
-            return refuse(
-                command,
-                &msg!("agent-machine-disconnected", "the machine is not connected").into_sentence(),
-            );
+            return refuse(command, msg!("agent-machine-disconnected", "the machine is not connected"));
         };
         let Some(control) = &machine.control else {
             return refuse(
                 command,
-                &msg!("agent-no-job-control", "the machine has no ISA-95 job control version 2")
-                    .into_sentence(),
+                msg!("agent-no-job-control", "the machine has no ISA-95 job control version 2"),
             );
         };
         let answer =
@@ -399,8 +380,7 @@ impl Client {
                 Call::Bid(command) if command.verb == Verb::RevokeStart => self.operate(command, open).await,
                 Call::Bid(command) => refuse(
                     command,
-                    &msg!("agent-stopping", "the agent is stopping because it cannot write to its disk")
-                        .into_sentence(),
+                    msg!("agent-stopping", "the agent is stopping because it cannot write to its disk"),
                 ),
                 Call::Said(_) => {}
             }
@@ -463,7 +443,7 @@ impl Client {
                     Call::Said(request) => self.apply_report(request).await?,
                     Call::Bid(command) => {
                         let why = msg!("agent-control-disconnected", "no connection to the machine's control");
-                        refuse(command, &why.into_sentence());
+                        refuse(command, why);
                     }
                 },
             }
@@ -511,7 +491,7 @@ impl Machine {
     }
 }
 
-fn refuse(command: MachineCommand, why: &str) {
+fn refuse(command: MachineCommand, why: Message) {
     // The requester may have timed out.
     let _ = command.answer.send(Answer::not_asked(why));
 }

@@ -18,9 +18,8 @@ use crate::options::MachineOptions;
 use crate::signals::{Facet, MACHINE_TOOL, MACHINERY, Signal};
 use crate::space::{self, Child, Space};
 use millpool_agent_core::mapping::SignalTable;
-use millpool_agent_core::state_rules::StateRules;
-use millpool_agent_core::text::{cut, nested};
-use millpool_messages::msg;
+use millpool_agent_core::text::cut;
+use millpool_messages::{Message, msg};
 use opcua_types::{EUInformation, NodeClass, NodeId, ObjectId, Variant};
 use serde::{Deserialize, Serialize};
 
@@ -136,17 +135,12 @@ pub struct Found {
     pub job_control: Option<JobControl>,
 }
 
-/// Finds one machine.
-pub async fn find(space: &mut Space<'_>, options: &MachineOptions) -> Result<Found, AdapterError> {
-    Ok(find_with_inputs(space, options, &StateRules::default()).await?.0)
-}
-
-/// As [`find`], with the nodes of the rules' inputs. A machine that has rules needs no state variable.
-pub(crate) async fn find_with_inputs(
+/// Finds one machine, and the nodes of the rules' inputs. A machine that has rules needs no state variable.
+pub async fn find(
     space: &mut Space<'_>,
     options: &MachineOptions,
-    rules: &StateRules,
 ) -> Result<(Found, Vec<NodeId>), AdapterError> {
+    let rules = &options.state_rules;
     let (machine, machine_tool) = pick(space, options.machine.as_deref()).await?;
     let mut input_nodes = Vec::new();
     for (name, table) in rules.sources() {
@@ -172,9 +166,8 @@ pub(crate) async fn find_with_inputs(
             "agent-no-state-node",
             "the machine has neither MachineryItemState nor a program state; map `state` to \
              one of its variables; it has {there}",
-            there = nested(&there)
-        )
-        .into_sentence();
+            there
+        );
         return Err(AdapterError::Mapping(why));
     }
     let jobs = job_control(space, &machine).await?;
@@ -204,7 +197,7 @@ async fn pick(space: &mut Space<'_>, wanted: Option<&str>) -> Result<(NodeId, bo
         let node = space.named(&space::objects(), name).await?;
         return node
             .map(|node| (node, false))
-            .ok_or_else(|| no_machine(wanted, msg!("agent-no-such-node", "no such node").into_sentence()));
+            .ok_or_else(|| no_machine(wanted, msg!("agent-no-such-node", "no such node")));
     }
     let Some(folder) = space.numbered(MACHINERY, MACHINES) else {
         let there = space.namespaces().join(", ");
@@ -213,8 +206,7 @@ async fn pick(space: &mut Space<'_>, wanted: Option<&str>) -> Result<(NodeId, bo
             "no namespace {machinery} and therefore no Machines folder; its namespaces are {there}",
             machinery = MACHINERY,
             there
-        )
-        .into_sentence();
+        );
         return Err(no_machine(wanted, why));
     };
     let machines: Vec<Child> = space.children(&folder).await?.to_vec();
@@ -242,7 +234,7 @@ async fn pick(space: &mut Space<'_>, wanted: Option<&str>) -> Result<(NodeId, bo
     chosen.map(|(child, tool)| (child.id.clone(), *tool)).ok_or_else(|| no_machine(wanted, there()))
 }
 
-fn no_machine(wanted: Option<&str>, there: String) -> AdapterError {
+fn no_machine(wanted: Option<&str>, there: Message) -> AdapterError {
     AdapterError::Machine { wanted: wanted.unwrap_or("(not set)").to_owned(), there }
 }
 
@@ -284,9 +276,8 @@ async fn named(
             "{signal} is mapped to {node:?}, which the server does not have; {there}",
             signal,
             node = table.source,
-            there = nested(&there)
-        )
-        .into_sentence();
+            there
+        );
         return Err(AdapterError::Mapping(why));
     };
     Ok(node)
@@ -304,19 +295,18 @@ async fn mapped(
         let found = unit(space, &node).await?;
         if !found.iter().any(|unit| unit == wanted) {
             let found = if found.is_empty() {
-                msg!("agent-no-unit", "no unit").into_sentence()
+                msg!("agent-no-unit", "no unit")
             } else {
-                msg!("agent-unit", "the unit {unit}", unit = found.join(" or ")).into_sentence()
+                msg!("agent-unit", "the unit {unit}", unit = found.join(" or "))
             };
             let why = msg!(
                 "agent-node-unit",
                 "{signal} is mapped to {node:?}, which has {found}, but the mapping expects {wanted:?}",
                 signal = signal.name(),
                 node = table.source,
-                found = nested(&found),
+                found,
                 wanted
-            )
-            .into_sentence();
+            );
             return Err(AdapterError::Mapping(why));
         }
     }
@@ -324,27 +314,25 @@ async fn mapped(
 }
 
 /// Lists the nodes at the point where a path stops matching.
-async fn neighbours(space: &mut Space<'_>, machine: &NodeId, path: &str) -> Result<String, AdapterError> {
+async fn neighbours(space: &mut Space<'_>, machine: &NodeId, path: &str) -> Result<Message, AdapterError> {
     if path.contains('=') {
         return Ok(msg!(
             "agent-namespaces",
             "its namespaces are {names}",
             names = space.namespaces().join(", ")
-        )
-        .into_sentence());
+        ));
     }
-    let (mut at, mut walked) = (machine.clone(), msg!("agent-the-machine", "the machine").into_sentence());
+    let (mut at, mut walked) = (machine.clone(), msg!("agent-the-machine", "the machine"));
     for name in path.split('/') {
         let Some(child) = space.child(&at, name).await? else { break };
-        (at, walked) = (child.id, name.to_owned());
+        (at, walked) = (child.id, Message::verbatim(name));
     }
     Ok(msg!(
         "agent-node-children",
         "{walked} has {children}",
-        walked = nested(&walked),
-        children = nested(&names(space.children(&at).await?))
-    )
-    .into_sentence())
+        walked,
+        children = names(space.children(&at).await?)
+    ))
 }
 
 /// A variable's unit: its name, and its code of UNECE recommendation 20.
@@ -413,9 +401,11 @@ async fn versions(space: &mut Space<'_>) -> Result<Vec<String>, AdapterError> {
     Ok(versions)
 }
 
-fn names<'a>(children: impl IntoIterator<Item = &'a Child>) -> String {
+fn names<'a>(children: impl IntoIterator<Item = &'a Child>) -> Message {
     let each: Vec<_> = children.into_iter().map(|child| child.name.as_str()).collect();
-    let words =
-        if each.is_empty() { msg!("agent-nothing", "nothing").into_sentence() } else { each.join(", ") };
-    cut(&words, NAMES_BYTES_MAX).to_owned()
+    if each.is_empty() {
+        return msg!("agent-nothing", "nothing");
+    }
+
+    Message::verbatim(cut(&each.join(", "), NAMES_BYTES_MAX))
 }

@@ -1,30 +1,22 @@
 //! OPC UA endpoint selection and connection error diagnosis.
 
-use crate::access::Access;
 use crate::error::AdapterError;
 use crate::options::{Policy, Security, Server};
 use crate::pki::Pki;
+use millpool_agent_core::address::HostPort;
 use millpool_agent_core::identity::Identity;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use opcua_crypto::{CertificateStore, SecurityPolicy, X509};
 use opcua_types::{EndpointDescription, MessageSecurityMode, UserTokenPolicy, UserTokenType};
 use std::time::Duration;
+use url::Url;
 
 /// Validation errors of a trusted certificate, by status code.
-fn certificate_errors() -> [(&'static str, String); 3] {
+fn certificate_errors() -> [(&'static str, Message); 3] {
     [
-        (
-            "BadCertificateHostNameInvalid",
-            msg!("agent-certificate-host", "is not valid for this address").into_sentence(),
-        ),
-        (
-            "BadCertificateTimeInvalid",
-            msg!("agent-certificate-dates", "has expired or is not valid yet").into_sentence(),
-        ),
-        (
-            "BadCertificateUriInvalid",
-            msg!("agent-certificate-uri", "has a different application URI").into_sentence(),
-        ),
+        ("BadCertificateHostNameInvalid", msg!("agent-certificate-host", "is not valid for this address")),
+        ("BadCertificateTimeInvalid", msg!("agent-certificate-dates", "has expired or is not valid yet")),
+        ("BadCertificateUriInvalid", msg!("agent-certificate-uri", "has a different application URI")),
     ]
 }
 
@@ -61,7 +53,6 @@ fn hides_password(token: &UserTokenPolicy, mode: MessageSecurityMode) -> bool {
 pub(super) fn choose(
     offered: &[EndpointDescription],
     server: &Server,
-    access: &Access,
 ) -> Result<EndpointDescription, AdapterError> {
     let (policies, mode) = wanted(server.security);
     let with = |policy: &SecurityPolicy| {
@@ -72,17 +63,17 @@ pub(super) fn choose(
     };
     let deprecated = [SecurityPolicy::Basic256, SecurityPolicy::Basic128Rsa15];
     let fitting: Vec<_> =
-        policies.iter().chain(deprecated.iter().filter(|_| access.allow_deprecated)).flat_map(with).collect();
+        policies.iter().chain(deprecated.iter().filter(|_| server.allow_deprecated)).flat_map(with).collect();
     if fitting.is_empty() {
         return Err(AdapterError::Endpoint {
             wanted: format!("{} {mode:?}", policies[0]),
             there: list(offered),
         });
     }
-    let is_anonymous = server.identity == Identity::Anonymous && access.user.is_none();
+    let is_anonymous = server.identity == Identity::Anonymous && server.user_certificate.is_none();
     let usable = |token: &&UserTokenPolicy| match token.token_type {
         UserTokenType::Anonymous => is_anonymous,
-        UserTokenType::Certificate => access.user.is_some(),
+        UserTokenType::Certificate => server.user_certificate.is_some(),
         UserTokenType::UserName => server.identity != Identity::Anonymous && hides_password(token, mode),
         _ => false,
     };
@@ -100,32 +91,28 @@ pub(super) fn choose(
     let tokens = fitting.iter().flat_map(|offer| offer.user_identity_tokens.iter().flatten());
     let accepts = |kind| tokens.clone().any(|token| token.token_type == kind);
     let why = match (is_anonymous, accepts(UserTokenType::UserName)) {
-        _ if access.user.is_some() => msg!(
+        _ if server.user_certificate.is_some() => msg!(
             "agent-no-user-certificates",
             "the server does not accept user certificates on this endpoint"
-        )
-        .into_sentence(),
+        ),
         (_, false) if accepts(UserTokenType::Certificate) => {
-            msg!("agent-needs-user-certificate", "the server requires a user certificate").into_sentence()
+            msg!("agent-needs-user-certificate", "the server requires a user certificate")
         }
         (true, true) => {
-            msg!("agent-needs-password", "the server requires a user and a password").into_sentence()
+            msg!("agent-needs-password", "the server requires a user and a password")
         }
         (false, true) => msg!(
             "agent-password-unencrypted",
             "the server would receive the password unencrypted, so it was not sent; use an \
              encrypted endpoint"
-        )
-        .into_sentence(),
+        ),
         (false, false) => {
             msg!("agent-no-user-names", "the server does not accept user names on this endpoint")
-                .into_sentence()
         }
         (true, false) => msg!(
             "agent-no-identity",
             "the server accepts neither anonymous sessions nor user names on this endpoint"
-        )
-        .into_sentence(),
+        ),
     };
     Err(AdapterError::Denied(why))
 }
@@ -141,11 +128,17 @@ fn list(endpoints: &[EndpointDescription]) -> String {
 
 /// The library reports every failure to connect alike, so the operating system is asked for the cause.
 pub(super) async fn unreachable(url: &str, error: opcua_types::Error) -> AdapterError {
-    let address = url.trim_start_matches("opc.tcp://").split('/').next().unwrap_or_default();
-    match tokio::time::timeout(Duration::from_secs(1), tokio::net::TcpStream::connect(address)).await {
-        Ok(Err(cause)) => AdapterError::Refused(
-            msg!("agent-connect", "cannot connect to {address}: {cause}", address, cause).into_sentence(),
-        ),
+    let Some(address) = Url::parse(url).ok().as_ref().and_then(HostPort::within) else { return error.into() };
+
+    match tokio::time::timeout(Duration::from_secs(1), tokio::net::TcpStream::connect(address.to_string()))
+        .await
+    {
+        Ok(Err(cause)) => AdapterError::Refused(msg!(
+            "agent-connect",
+            "cannot connect to {address}: {cause}",
+            address,
+            cause
+        )),
         _ => error.into(),
     }
 }
@@ -167,22 +160,20 @@ pub(super) fn explain(trouble: AdapterError, endpoint: &EndpointDescription, pki
         return AdapterError::NotTrustedThere { why, certificate: show(pki.certificate()) };
     }
     if why.contains("BadUserAccessDenied") || why.contains("BadIdentityToken") {
-        return AdapterError::Denied(
-            msg!("agent-password-rejected", "the server rejected the user or the password ({why})", why)
-                .into_sentence(),
-        );
+        return AdapterError::Denied(msg!(
+            "agent-password-rejected",
+            "the server rejected the user or the password ({why})",
+            why
+        ));
     }
     trouble
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::{CHANNEL_LIFETIME, Password};
     use super::*;
-
-    fn choose(offered: &[EndpointDescription], server: &Server) -> Result<EndpointDescription, AdapterError> {
-        super::choose(offered, server, &Access::default())
-    }
+    use crate::CHANNEL_LIFETIME;
+    use millpool_agent_core::identity::Password;
 
     use MessageSecurityMode::{Sign, SignAndEncrypt};
     use SecurityPolicy::{Aes128Sha256RsaOaep as Aes128, Basic256Sha256};
@@ -214,6 +205,8 @@ mod tests {
             identity,
             interval: Duration::ZERO,
             channel_lifetime: CHANNEL_LIFETIME,
+            allow_deprecated: false,
+            user_certificate: None,
         }
     }
 

@@ -5,10 +5,9 @@
 //!
 //! [`Verb`] has no `StoreAndStart`. Start gives permission; the machine decides when to move.
 
-pub use millpool_agent_core::command::Verb;
-
 use crate::error::AdapterError;
 use crate::space;
+use millpool_agent_core::verb::Verb;
 use millpool_messages::{List, Message, msg};
 use opcua_client::Session;
 use opcua_types::type_loader::ByteStringBody;
@@ -125,17 +124,16 @@ impl ReturnStatus {
     }
 
     /// Whether it was clearly refused. A call that is neither done nor refused may have been executed.
-    pub fn is_refused(self) -> bool {
+    pub(crate) fn is_refused(self) -> bool {
         self.0 & 1 == 0 && Self::BITS.iter().any(|(bit, _)| self.0 & bit != 0)
     }
-}
 
-impl std::fmt::Display for ReturnStatus {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+    /// Its meaning.
+    pub fn message(self) -> Message {
         let status = self.0;
         let meanings: Vec<_> =
             Self::BITS.iter().filter(|(bit, _)| status & bit != 0).map(|(_, meaning)| meaning()).collect();
-        let message = match meanings.is_empty() {
+        match meanings.is_empty() {
             true => msg!("remote-status-number", "return status {status}", status),
             false => msg!(
                 "remote-status",
@@ -143,8 +141,7 @@ impl std::fmt::Display for ReturnStatus {
                 meanings = List::new(meanings, "; "),
                 status
             ),
-        };
-        f.write_str(&message.into_sentence())
+        }
     }
 }
 
@@ -169,7 +166,7 @@ impl JobControl {
     }
 
     /// The supported methods.
-    pub fn verbs(&self) -> impl Iterator<Item = Verb> {
+    pub(crate) fn verbs(&self) -> impl Iterator<Item = Verb> {
         self.methods.keys().copied()
     }
 
@@ -204,19 +201,18 @@ impl JobControl {
         subject: Variant,
     ) -> Result<ReturnStatus, AdapterError> {
         let Some(method) = self.methods.get(&verb) else {
-            return Err(AdapterError::Refused(
-                msg!("remote-no-method", "the machine has no {method} method", method = verb.name())
-                    .into_sentence(),
-            ));
+            return Err(AdapterError::Refused(msg!(
+                "remote-no-method",
+                "the machine has no {method} method",
+                method = verb.name()
+            )));
         };
         let no_comment = Variant::from((VariantScalarTypeId::LocalizedText, Vec::<Variant>::new()));
         let request: CallMethodRequest =
             (self.object.clone(), method.clone(), Some(vec![subject, no_comment])).into();
         let answered = session.call(vec![request]).await?.pop();
         let answered = answered.ok_or_else(|| {
-            AdapterError::Unusable(
-                msg!("remote-no-result", "a method call returned no result").into_sentence(),
-            )
+            AdapterError::Unusable(msg!("remote-no-result", "a method call returned no result"))
         })?;
         if answered.status_code.is_bad() {
             return Err(failed(verb, answered.status_code));
@@ -224,9 +220,11 @@ impl JobControl {
         let status = answered.output_arguments.unwrap_or_default().into_iter().next();
         match status.and_then(|status| status.as_f64()) {
             Some(status) if status >= 0.0 => Ok(ReturnStatus(status as u64)),
-            _ => Err(AdapterError::Unusable(
-                msg!("remote-no-status", "{method} returned no status", method = verb.name()).into_sentence(),
-            )),
+            _ => Err(AdapterError::Unusable(msg!(
+                "remote-no-status",
+                "{method} returned no status",
+                method = verb.name()
+            ))),
         }
     }
 }
@@ -234,15 +232,16 @@ impl JobControl {
 /// What a bad status of a call amounts to.
 fn failed(verb: Verb, status: StatusCode) -> AdapterError {
     if NOT_CALLED.contains(&status) {
-        return AdapterError::Refused(
-            msg!("remote-call-rejected", "{method} was rejected: {status}", method = verb.name(), status)
-                .into_sentence(),
-        );
+        return AdapterError::Refused(msg!(
+            "remote-call-rejected",
+            "{method} was rejected: {status}",
+            method = verb.name(),
+            status
+        ));
     }
     opcua_types::Error::new(
         status,
-        msg!("remote-call-unknown", "the outcome of {method} is unknown", method = verb.name())
-            .into_sentence(),
+        msg!("remote-call-unknown", "the outcome of {method} is unknown", method = verb.name()),
     )
     .into()
 }
@@ -508,8 +507,8 @@ mod tests {
         assert!(ReturnStatus(1).is_done() && !ReturnStatus(3).is_done());
         let refused = [0, 1, 2, 3, 8, 1 << 32, 1 << 40].map(|status| ReturnStatus(status).is_refused());
         assert_eq!(refused, [false, false, true, false, true, true, false]);
-        assert_eq!(ReturnStatus(2).to_string(), "no such job (return status 2)");
-        assert_eq!(ReturnStatus(0).to_string(), "return status 0");
+        assert_eq!(ReturnStatus(2).message().english(), "no such job (return status 2)");
+        assert_eq!(ReturnStatus(0).message().english(), "return status 0");
     }
 
     #[test]

@@ -2,7 +2,7 @@
 //!
 //! - [`session`] and [`pki`] handle the connection and its certificates.
 //! - [`space`] and [`discover`] browse the server and find machines.
-//! - [`jobs`] and [`operate`] execute remote commands through ISA-95 job control.
+//! - [`jobs`] and `operate` execute remote commands through ISA-95 job control.
 //! - [`signals`] and [`watch`] derive states and events.
 //!
 //! [`run`] serves all machines of one server over one session, because many controls allow only one. After a
@@ -11,13 +11,12 @@
 //!
 //! Unknown structures stay undecoded, so they cannot break the connection.
 
-mod access;
 mod client;
 pub mod discover;
 mod endpoint;
 mod error;
 pub mod jobs;
-pub mod operate;
+mod operate;
 mod options;
 pub mod pki;
 mod preset;
@@ -27,14 +26,15 @@ mod replay;
 pub mod session;
 pub mod signals;
 pub mod space;
+mod user_certificate;
 mod value;
 pub mod watch;
 
 pub use client::run;
-pub use error::{AdapterError, Trouble};
-pub use millpool_agent_core::identity::{Identity, Password};
+pub use error::AdapterError;
 pub use opcua_types;
 pub use options::{CHANNEL_LIFETIME, MachineOptions, Options, Policy, Security, Server};
-pub use protocol::{Opcua, Settings};
+pub use protocol::Settings;
 pub use signals::Signal;
+pub use user_certificate::UserCertificate;
 pub use value::seen;

@@ -1,20 +1,21 @@
 //! OPC UA command execution: reads the machine, checks the interlocks, then calls at once or not at all.
 
 use crate::error::AdapterError;
-use crate::jobs::{JobControl, Order, ReturnStatus, Verb};
+use crate::jobs::{JobControl, Order, ReturnStatus};
 use crate::value::seen;
 use crate::watch::Watch;
 use millpool_agent_core::command::{Answer, CommandOutcome, MachineCommand, Permit};
 use millpool_agent_core::interlock::{self, Fitness, TELEMETRY_AGE_MAX};
 use millpool_agent_core::job::Standing;
-use millpool_agent_core::text::{self, nested};
+use millpool_agent_core::text;
+use millpool_agent_core::verb::Verb;
 use millpool_messages::msg;
 use opcua_client::Session;
 use opcua_types::{AttributeId, ReadValueId, TimestampsToReturn};
 use tokio::time::Instant;
 
 /// Calls the machine if the interlocks hold, and sends the outcome.
-pub async fn carry_out(
+pub(crate) async fn carry_out(
     session: &Session,
     control: &JobControl,
     watch: &Watch,
@@ -22,13 +23,10 @@ pub async fn carry_out(
     bid: &MachineCommand,
 ) -> Answer {
     if bid.verb == Verb::Start && !control.verbs().any(|verb| verb == Verb::RevokeStart) {
-        return Answer::not_asked(
-            msg!(
-                "remote-no-revoke-start",
-                "the machine has no RevokeStart method, so a start permission could not be revoked"
-            )
-            .into_sentence(),
-        );
+        return Answer::not_asked(msg!(
+            "remote-no-revoke-start",
+            "the machine has no RevokeStart method, so a start permission could not be revoked"
+        ));
     }
     let mut interlocks = Vec::new();
     if bid.verb.moves() || bid.pinned.is_some() {
@@ -40,14 +38,11 @@ pub async fn carry_out(
         match read(session, watch, namespaces).await {
             Ok(fitness) => interlocks.extend(interlock::check(bid.verb, &bid.job, &fitness)),
             Err(trouble) => {
-                return Answer::not_asked(
-                    msg!(
-                        "remote-machine-unreadable",
-                        "the machine cannot be read: {error}",
-                        error = nested(&trouble)
-                    )
-                    .into_sentence(),
-                );
+                return Answer::not_asked(msg!(
+                    "remote-machine-unreadable",
+                    "the machine cannot be read: {error}",
+                    error = trouble.message()
+                ));
             }
         }
     }
@@ -57,14 +52,11 @@ pub async fn carry_out(
     if bid.verb == Verb::Clear && matches!(bid.permit, Permit::Own { .. }) {
         let read = read(session, watch, namespaces).await;
         let read = read.map_err(|trouble| {
-            CommandOutcome::NotAsked(
-                msg!(
-                    "remote-machine-unreadable",
-                    "the machine cannot be read: {error}",
-                    error = nested(&trouble)
-                )
-                .into_sentence(),
-            )
+            CommandOutcome::NotAsked(msg!(
+                "remote-machine-unreadable",
+                "the machine cannot be read: {error}",
+                error = trouble.message()
+            ))
         });
         if let Err(came) = read.and_then(|fitness| must_be_done(&fitness, &bid.job)) {
             return Answer { interlocks, came };
@@ -93,25 +85,24 @@ pub async fn carry_out(
 /// The agent clears a job on its own only if the machine shows it as finished.
 fn must_be_done(fitness: &Fitness, job: &str) -> Result<(), CommandOutcome> {
     let Some(jobs) = &fitness.jobs else {
-        return Err(CommandOutcome::NotAsked(
-            msg!("remote-jobs-unreadable", "the machine's job list cannot be read").into_sentence(),
-        ));
+        return Err(CommandOutcome::NotAsked(msg!(
+            "remote-jobs-unreadable",
+            "the machine's job list cannot be read"
+        )));
     };
     match jobs.iter().find(|listed| listed.id == job).map(|listed| listed.standing) {
         Some(Standing::Done) => Ok(()),
-        Some(standing) => Err(CommandOutcome::NotAsked(
-            msg!(
-                "remote-job-unfinished",
-                "{job} is not finished: {standing}",
-                job = text::job(job),
-                standing = format!("{standing:?}")
-            )
-            .into_sentence(),
-        )),
-        None => Err(CommandOutcome::Spent(
-            msg!("remote-job-missing", "{job} is not in the machine's job list", job = text::job(job))
-                .into_sentence(),
-        )),
+        Some(standing) => Err(CommandOutcome::NotAsked(msg!(
+            "remote-job-unfinished",
+            "{job} is not finished: {standing}",
+            job = text::job(job),
+            standing = format!("{standing:?}")
+        ))),
+        None => Err(CommandOutcome::Spent(msg!(
+            "remote-job-missing",
+            "{job} is not in the machine's job list",
+            job = text::job(job)
+        ))),
     }
 }
 
@@ -126,14 +117,11 @@ async fn revocation_outcome(
         return came;
     }
     match read.await {
-        Ok(fitness) if !fitness.may_start(job) => CommandOutcome::Spent(
-            msg!(
-                "remote-no-start-permission",
-                "{job} has no start permission in the machine's job list",
-                job = text::job(job)
-            )
-            .into_sentence(),
-        ),
+        Ok(fitness) if !fitness.may_start(job) => CommandOutcome::Spent(msg!(
+            "remote-no-start-permission",
+            "{job} has no start permission in the machine's job list",
+            job = text::job(job)
+        )),
         _ => came,
     }
 }
@@ -151,15 +139,14 @@ async fn update_outcome(
         return came;
     };
     if read.await.is_ok_and(|fitness| fitness.may_start(job)) {
-        let response = take_back.await.map_or_else(|error| nested(&error), |status| nested(&status));
+        let response = take_back.await.map_or_else(|error| error.message(), ReturnStatus::message);
         *words = msg!(
             "remote-update-raced",
             "{outcome}; it may have received a start permission in the meantime; the machine's response to \
              RevokeStart: {response}",
-            outcome = nested(words),
+            outcome = *words,
             response
-        )
-        .into_sentence();
+        );
     }
     came
 }
@@ -177,19 +164,16 @@ fn order(bid: &MachineCommand) -> Order {
 fn outcome_of(called: Result<ReturnStatus, AdapterError>) -> CommandOutcome {
     match called {
         Ok(status) if status.is_done() || status.is_refused() => {
-            CommandOutcome::Answered { done: status.is_done(), status: status.0, words: status.to_string() }
+            CommandOutcome::Answered { done: status.is_done(), status: status.0, words: status.message() }
         }
-        Ok(status) => CommandOutcome::NoAnswer(
-            msg!(
-                "remote-unconfirmed",
-                "the machine did not confirm the command: {status}",
-                status = nested(&status)
-            )
-            .into_sentence(),
-        ),
+        Ok(status) => CommandOutcome::NoAnswer(msg!(
+            "remote-unconfirmed",
+            "the machine did not confirm the command: {status}",
+            status = status.message()
+        )),
         Err(AdapterError::Refused(why)) => CommandOutcome::Rejected(why),
         // The call was sent, and its outcome is unknown.
-        Err(trouble) => CommandOutcome::NoAnswer(trouble.to_string()),
+        Err(trouble) => CommandOutcome::NoAnswer(trouble.message()),
     }
 }
 
@@ -230,6 +214,7 @@ async fn read(session: &Session, watch: &Watch, namespaces: &[String]) -> Result
 mod tests {
     use super::*;
     use millpool_agent_core::job::Listed;
+    use millpool_messages::Message;
     use millpool_proto::v1::MachineState;
     use std::future::ready;
     use std::time::Duration;
@@ -267,13 +252,16 @@ mod tests {
         assert_eq!(stored, changed, "nothing is taken back");
         let allowed = update_outcome(changed, listed(Standing::Due), back(), "b/0").await;
         let CommandOutcome::Answered { done: true, words, .. } = &allowed else { panic!("{allowed:?}") };
-        assert!(words.contains("response to RevokeStart: not allowed in the machine's state"), "{words}");
+        assert!(
+            words.english().contains("response to RevokeStart: not allowed in the machine's state"),
+            "{words}"
+        );
     }
 
     #[tokio::test]
     async fn a_permission_that_the_machines_list_does_not_show_is_gone_whatever_the_machine_says() {
         let silent = || AdapterError::TooLate(Duration::from_secs(5));
-        let refused = AdapterError::Refused("no".to_owned());
+        let refused = AdapterError::Refused(Message::verbatim("no"));
         for said in [Ok(ReturnStatus(0)), Ok(ReturnStatus(8)), Err(refused), Err(silent())] {
             let came = outcome_of(said);
             let due = Listed { id: "b/0".to_owned(), standing: Standing::Due };

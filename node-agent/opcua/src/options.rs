@@ -1,10 +1,12 @@
 //! Validated options of an OPC UA server and its machines.
 
 use crate::signals::Signal;
+use crate::user_certificate::UserCertificate;
 use millpool_agent_core::event::Time;
 use millpool_agent_core::history::Rules;
 use millpool_agent_core::identity::Identity;
 use millpool_agent_core::mapping::SignalTable;
+use millpool_agent_core::state_rules::StateRules;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -50,8 +52,12 @@ pub struct Server {
     pub url: String,
     /// How messages are secured.
     pub security: Security,
+    /// Basic256 and Basic128Rsa15 are accepted if the server offers nothing better.
+    pub allow_deprecated: bool,
     /// The agent's credentials.
     pub identity: Identity,
+    /// The certificate that an anonymous identity presents in place of a password.
+    pub user_certificate: Option<UserCertificate>,
     /// Values are sampled and sent this often.
     pub interval: Duration,
     /// The secure channel's keys are renewed this often.
@@ -59,7 +65,7 @@ pub struct Server {
 }
 
 /// How one machine is read.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug)]
 pub struct MachineOptions {
     /// Its browse name among the server's machines, or `nsu=URI;...`; may be left out where there is but one.
     pub machine: Option<String>,
@@ -69,13 +75,29 @@ pub struct MachineOptions {
     pub signals: BTreeMap<Signal, SignalTable>,
     /// Settings for event derivation.
     pub rules: Rules,
+    /// The plant's rules for the state; the machine's own signals decide if there are none.
+    pub state_rules: StateRules,
 }
 
 /// A machine behind a server.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug)]
 pub struct Options {
     /// Its server.
     pub server: Server,
     /// Itself.
     pub machine: MachineOptions,
+    /// The plant accepts programs for it, but no commands.
+    pub programs_only: bool,
+}
+
+impl Options {
+    /// Whether remote operation is ruled out: by weak security, or by rules, whose held values are unfit for interlocks.
+    pub fn is_read_only(&self) -> bool {
+        match self.server.security {
+            _ if self.server.allow_deprecated || !self.machine.state_rules.is_empty() => true,
+            Security::None => self.server.identity != Identity::Anonymous,
+            Security::Chosen { sign_only, .. } => sign_only,
+            Security::Basic256Sha256 { .. } => false,
+        }
+    }
 }

@@ -1,6 +1,6 @@
 //! Presets for servers without the standard machine model.
 
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 
 pub(crate) const SINUMERIK: &str = "sinumerik";
 /// The namespace by which a SINUMERIK server is recognised.
@@ -12,11 +12,10 @@ pub(crate) const MACHINE: &str = "nsu=http://opcfoundation.org/UA/;i=85";
 pub(crate) const TOTAL_PARTS: &str = "nsu=SinumerikVarProvider;s=/Channel/State/totalParts";
 
 /// The remedy for a SINUMERIK variable without a value.
-pub(crate) fn read_right_remedy() -> String {
+pub(crate) fn read_right_remedy() -> Message {
     msg!(
         "agent-sinumerik-rights-remedy",
         "check that the control is running, and that its OPC UA administrator has given this user \
          the right SinuReadAll"
     )
-    .into_sentence()
 }

@@ -1,6 +1,5 @@
 //! Probes an OPC UA server: its standard machines with their values or, if it has none, its variables.
 
-use crate::access::{Access, UserCertificate};
 use crate::error::AdapterError;
 use crate::options::{CHANNEL_LIFETIME, MachineOptions, Policy, Security, Server};
 use crate::pki::Pki;
@@ -8,13 +7,15 @@ use crate::preset::{PRESETS, SINUMERIK, SINUMERIK_NAMESPACE, TOTAL_PARTS, read_r
 use crate::session::Open;
 use crate::signals::{Facet, MACHINERY, Signals};
 use crate::space::{self, Space};
+use crate::user_certificate::UserCertificate;
 use crate::{Signal, discover};
 use millpool_agent_core::event::Time;
 use millpool_agent_core::history::Rules;
 use millpool_agent_core::mapping::{SignalTable, state_name};
 use millpool_agent_core::preset::Sources;
-use millpool_agent_core::probe::{CERTIFICATES, Flags, Report, Request, quoted};
+use millpool_agent_core::probe::{CERTIFICATES, Report, Request, quoted};
 use millpool_agent_core::settings::Problems;
+use millpool_agent_core::state_rules::StateRules;
 use opcua_types::{DataValue, NodeClass, NodeId, Variant};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::path::PathBuf;
@@ -32,13 +33,13 @@ const SECURITIES: [(Security, &str); 3] = [
 ];
 
 pub(super) async fn probe(request: &Request, report: &mut Report) -> Result<(), String> {
-    let Request { flags, folders, .. } = request;
-    let (access, access_settings) = access(request)?;
+    let folders = &request.folders;
+    let (user_certificate, access_settings) = access(request)?;
     let named: Vec<_> = folders
         .iter()
-        .filter(|(plant, _)| flags.plant.as_ref().is_none_or(|wanted| wanted == plant))
+        .filter(|(plant, _)| request.plant.as_ref().is_none_or(|wanted| wanted == plant))
         .collect();
-    let pki = match (&named[..], &flags.plant) {
+    let pki = match (&named[..], &request.plant) {
         ([(plant, folder)], _) => Pki::open(&folder.join("opcua"), plant),
         ([], None) => {
             report.note(
@@ -49,20 +50,22 @@ pub(super) async fn probe(request: &Request, report: &mut Report) -> Result<(), 
         }
         _ => return Err("--plant: expected one of the plants in the configuration".to_owned()),
     };
-    let (pki, identity) = (pki.map_err(|error| error.to_string())?, flags.identity()?);
+    let (pki, identity) = (pki.map_err(|error| error.to_string())?, request.identity()?);
     let mut last = String::new();
     for (security, setting) in SECURITIES {
         let interval = Duration::from_millis(200);
         let server = Server {
-            url: flags.url.clone(),
+            url: request.url.clone(),
             security,
+            allow_deprecated: request.allow_deprecated_security,
             identity: identity.clone(),
+            user_certificate: user_certificate.clone(),
             interval,
             channel_lifetime: CHANNEL_LIFETIME,
         };
-        match Open::connect_with(&server, &access, &pki).await {
+        match Open::connect(&server, &pki).await {
             Ok(open) => {
-                let read = read(&open, flags, &format!("{setting}{access_settings}"), report).await;
+                let read = read(&open, request, &format!("{setting}{access_settings}"), report).await;
                 open.close().await;
                 return read.map_err(|trouble| trouble.fault().to_string());
             }
@@ -73,25 +76,30 @@ pub(super) async fn probe(request: &Request, report: &mut Report) -> Result<(), 
     Err(last)
 }
 
-/// The opt-in flags, and the settings that say the same.
-fn access(request: &Request) -> Result<(Access, String), String> {
-    let mut access = Access { allow_deprecated: request.allow_deprecated_security, user: None };
+/// The user certificate, if any, and the settings that repeat the opt-in flags.
+fn access(request: &Request) -> Result<(Option<UserCertificate>, String), String> {
+    let mut user = None;
     let mut settings =
-        if access.allow_deprecated { "\nallow_deprecated_security = true" } else { "" }.to_owned();
+        if request.allow_deprecated_security { "\nallow_deprecated_security = true" } else { "" }.to_owned();
     let mut problems = Problems::default();
     if let (Some(certificate), Some(key)) = (&request.user_cert_file, &request.user_key_file) {
-        access.user = UserCertificate::read("opcua", certificate, key, &mut problems);
+        user = UserCertificate::read("opcua", certificate, key, &mut problems);
         for (name, path) in [("user_cert_file", certificate), ("user_key_file", key)] {
             let path = std::path::absolute(path).unwrap_or_else(|_| path.clone());
             settings += &format!("\n{name} = {}", quoted(&path.to_string_lossy()));
         }
     }
-    problems.0.first().map_or(Ok((access, settings)), |problem| Err(problem.to_string()))
+    problems.0.first().map_or(Ok((user, settings)), |problem| Err(problem.to_string()))
 }
 
-async fn read(open: &Open, flags: &Flags, setting: &str, report: &mut Report) -> Result<(), AdapterError> {
+async fn read(
+    open: &Open,
+    request: &Request,
+    setting: &str,
+    report: &mut Report,
+) -> Result<(), AdapterError> {
     let mut space = Space::open(&open.session).await?;
-    report.note(format!("OPC UA server at {}", flags.url));
+    report.note(format!("OPC UA server at {}", request.url));
     let machines = match space.numbered(MACHINERY, discover::MACHINES) {
         Some(folder) => space.children(&folder).await?.to_vec(),
         None => Vec::new(),
@@ -102,10 +110,11 @@ async fn read(open: &Open, flags: &Flags, setting: &str, report: &mut Report) ->
             time: Time::Source,
             signals: BTreeMap::new(),
             rules: Rules::default(),
+            state_rules: StateRules::default(),
         };
         report.line("");
         let found = match discover::find(&mut space, &options).await {
-            Ok(found) => found,
+            Ok((found, _)) => found,
             Err(trouble) => {
                 report.note(format!("{}: {trouble}", machine.name));
                 continue;
@@ -127,8 +136,8 @@ async fn read(open: &Open, flags: &Flags, setting: &str, report: &mut Report) ->
             signals.take(variable.signal, variable.facet, seen.value);
         }
         report.note(format!("  state: {}", state_name(signals.state())));
-        report.machine(&machine.name, "opcua", flags);
-        report.set("url", &flags.url);
+        report.machine(&machine.name, "opcua", request);
+        report.set("url", &request.url);
         report.line(setting);
         report.set("machine", &machine.name);
     }
@@ -139,15 +148,15 @@ async fn read(open: &Open, flags: &Flags, setting: &str, report: &mut Report) ->
             "MD27880 turns on each counter separately. Prefer totalParts, if it rises with each piece.",
         );
 
-        report.machine("machine", "opcua", flags);
-        report.set("url", &flags.url);
+        report.machine("machine", "opcua", request);
+        report.set("url", &request.url);
         report.line(setting);
         report.set("preset", SINUMERIK);
         if total.and_then(|total| total.as_f64()).is_some_and(|total| total > 0.0) {
             report.set("signals.part_count", TOTAL_PARTS);
         }
     } else if report.machines == 0 {
-        list_variables(&mut space, flags, setting, report).await?;
+        list_variables(&mut space, request, setting, report).await?;
     }
     Ok(())
 }
@@ -183,7 +192,7 @@ async fn show_variable(
 
 async fn list_variables(
     space: &mut Space<'_>,
-    flags: &Flags,
+    request: &Request,
     setting: &str,
     report: &mut Report,
 ) -> Result<(), AdapterError> {
@@ -220,8 +229,8 @@ async fn list_variables(
             ));
         }
     }
-    report.machine("machine", "opcua", flags);
-    report.set("url", &flags.url);
+    report.machine("machine", "opcua", request);
+    report.set("url", &request.url);
     report.line(setting);
     report.set("machine", &name(space, &root.unwrap_or_else(space::objects)));
     report.note("Set the variable that holds the state, and the state that each of its values means:");

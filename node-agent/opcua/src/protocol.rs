@@ -1,32 +1,32 @@
 //! OPC UA settings and startup.
 
-use crate::access::{Access, UserCertificate};
-use crate::client::run_with;
+use crate::client::run;
 use crate::options::{CHANNEL_LIFETIME, MachineOptions, Options, Policy, Security, Server};
 use crate::pki::Pki;
 use crate::preset;
 use crate::signals::{DOORS, Signal};
+use crate::user_certificate::UserCertificate;
+use millpool_agent_core::address::HostPort;
 use millpool_agent_core::context::AdapterContext;
 use millpool_agent_core::event::Power;
 use millpool_agent_core::fault::Fault;
-use millpool_agent_core::identity::Identity;
 use millpool_agent_core::mapping::{SignalFile, SignalTable};
 use millpool_agent_core::preset::Sources;
 use millpool_agent_core::probe::{Report, Request};
 use millpool_agent_core::protocol::{Host, Protocol, StartError, by_connection, ids};
 use millpool_agent_core::replay::Player;
-use millpool_agent_core::settings::{Problems, identity, ignored, is_address, rules, signals, states, time};
+use millpool_agent_core::settings::{Problems, identity, ignored, rules, signals, states, time};
 use millpool_agent_core::state_rules::{RuleSetting, StateRules};
 use millpool_agent_core::versioned::Unreadable;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
+use url::Url;
 
 /// `[agent.machine.opcua]`
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct Settings {
     /// The server, e.g. `opc.tcp://10.1.2.3:4840`.
     pub url: String,
@@ -72,37 +72,7 @@ pub struct Settings {
     pub down_after_s: Option<u32>,
 }
 
-/// A machine that is read through OPC UA.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Opcua {
-    /// The server, and what is read from it.
-    pub options: Options,
-    /// The plant accepts programs for it, but no commands.
-    #[doc(hidden)]
-    pub programs_only: bool,
-    access: Access,
-    state_rules: StateRules,
-}
-
-impl Opcua {
-    /// A machine with these options, and defaults otherwise.
-    pub fn new(options: Options) -> Self {
-        Self { options, programs_only: false, access: Access::default(), state_rules: StateRules::default() }
-    }
-
-    /// Whether remote operation is ruled out: by weak security, or by rules, whose held values are unfit for interlocks.
-    pub fn is_read_only(&self) -> bool {
-        match self.options.server.security {
-            _ if self.access.allow_deprecated || !self.state_rules.is_empty() => true,
-            Security::None => self.options.server.identity != Identity::Anonymous,
-            Security::Chosen { sign_only, .. } => sign_only,
-            Security::Basic256Sha256 { .. } => false,
-        }
-    }
-}
-
-impl Protocol for Opcua {
+impl Protocol for Options {
     type Settings = Settings;
     const REQUIRED: Option<&'static str> = Some("`url`");
     const SCHEMES: &'static [(&'static str, Option<u16>)] = &[("opc.tcp", Some(4840))];
@@ -115,36 +85,26 @@ impl Protocol for Opcua {
         problems: &mut Problems,
     ) -> Option<Self> {
         let own = &with_preset(field, own.clone(), problems)?;
-        let options = options(field, own, power, problems)?;
-        let state_rules =
-            StateRules::configure(field, (&own.inputs, &own.rules, own.hold_ms), &own.signals, problems)?;
-        Some(Self {
-            access: access(field, own, options.server.security, problems)?,
-            options,
-            programs_only: false,
-            state_rules,
-        })
+        options(field, own, power, problems)
     }
 
     fn start(machines: Vec<(String, Self)>, host: &mut dyn Host) -> Result<(), StartError> {
         let (plant, _) = host.plant();
         let pki = Pki::open(&host.certificates(), plant)?;
-        let machines = machines.into_iter().map(|(id, own)| {
-            ((own.options.server, own.access), (id, (own.options.machine, own.state_rules)))
-        });
+        let machines = machines.into_iter().map(|(id, own)| (own.server, (id, own.machine)));
         for (server, machines) in by_connection(machines) {
             let context = host.context(&ids(&machines), true);
-            host.spawn(run_with(server, machines, pki.clone(), context, host.stop()));
+            host.spawn(run(server, machines, pki.clone(), context, host.stop()));
         }
         Ok(())
     }
 
     fn ignored_settings(&self) -> Vec<Fault> {
         // Every number that is read is scaled.
-        let each = self.options.machine.signals.iter().flat_map(|(signal, table)| {
+        let each = self.machine.signals.iter().flat_map(|(signal, table)| {
             ignored(signal.name(), table, [matches!(signal, Signal::State | Signal::Door), true, true])
         });
-        each.chain(self.state_rules.polarity_warning()).collect()
+        each.chain(self.machine.state_rules.polarity_warning()).collect()
     }
 
     fn check_checkpoint(checkpoint: &[u8]) -> Result<(), Unreadable> {
@@ -152,7 +112,7 @@ impl Protocol for Opcua {
     }
 
     async fn replay(self, context: AdapterContext, player: &mut Player) -> Result<(), StartError> {
-        crate::replay::replay(self.options.machine, self.state_rules, context, player).await
+        crate::replay::replay(self.machine, context, player).await
     }
 
     async fn probe(request: &Request, report: &mut Report) -> Result<(), String> {
@@ -169,8 +129,8 @@ fn with_preset(field: &str, own: Settings, problems: &mut Problems) -> Option<Se
 }
 
 fn options(field: &str, own: &Settings, power: Option<Power>, problems: &mut Problems) -> Option<Options> {
-    let host = own.url.strip_prefix("opc.tcp://").unwrap_or_default();
-    if !host.split('/').next().is_some_and(is_address) {
+    let url = Url::parse(&own.url).ok().filter(|url| url.scheme() == "opc.tcp");
+    if url.as_ref().and_then(HostPort::within).is_none() {
         return problems.wrong(
             &format!("{field}.url"),
             &own.url,
@@ -186,24 +146,31 @@ fn options(field: &str, own: &Settings, power: Option<Power>, problems: &mut Pro
     let signals = signals(field, &own.signals, &Signal::NAMED, problems);
     states(field, signals.get(&Signal::State), problems);
     doors(field, signals.get(&Signal::Door), problems);
+    let time = time(field, own.time.as_deref(), problems)?;
+    let state_rules =
+        StateRules::configure(field, (&own.inputs, &own.rules, own.hold_ms), &own.signals, problems)?;
+
     Some(Options {
         server: Server {
             url: own.url.clone(),
             security,
+            allow_deprecated: own.allow_deprecated_security,
             identity,
+            user_certificate: user_certificate(field, own, security, problems)?,
             interval: Duration::from_millis(interval_ms),
             channel_lifetime: CHANNEL_LIFETIME,
         },
-        machine: MachineOptions {
-            machine: own.machine.clone(),
-            time: time(field, own.time.as_deref(), problems)?,
-            signals,
-            rules,
-        },
+        machine: MachineOptions { machine: own.machine.clone(), time, signals, rules, state_rules },
+        programs_only: false,
     })
 }
 
-fn access(field: &str, own: &Settings, security: Security, problems: &mut Problems) -> Option<Access> {
+fn user_certificate(
+    field: &str,
+    own: &Settings,
+    security: Security,
+    problems: &mut Problems,
+) -> Option<Option<UserCertificate>> {
     let user = match (&own.user_cert_file, &own.user_key_file) {
         (None, None) => None,
         (Some(certificate), Some(key)) if own.user.is_none() && security != Security::None => {
@@ -215,7 +182,7 @@ fn access(field: &str, own: &Settings, security: Security, problems: &mut Proble
             problems.wrong(&format!("{field}.user_cert_file"), certificate, accepted)?
         }
     };
-    Some(Access { allow_deprecated: own.allow_deprecated_security, user })
+    Some(user)
 }
 
 fn security(field: &str, own: &Settings, problems: &mut Problems) -> Option<Security> {

@@ -14,12 +14,11 @@ use serde::Deserialize as _;
 
 pub(crate) async fn replay(
     options: MachineOptions,
-    rules: StateRules,
     mut context: AdapterContext,
     player: &mut Player,
 ) -> Result<(), StartError> {
     let mut monitor = Monitor::new(MACHINE.to_owned(), Watch::new(options.rules, None));
-    monitor.watch.state_rules = rules;
+    monitor.watch.state_rules = options.state_rules;
     monitor.take_list(&player.list());
 
     let mut positions = Vec::new();

@@ -7,14 +7,14 @@
 //! allows a single session refuses another until the first times out. Getting a new session means that the server has
 //! restarted, which invalidates discovery.
 
-use crate::access::{Access, UserCertificate};
 use crate::endpoint::{choose, explain, unreachable};
 use crate::error::AdapterError;
 use crate::options::{Security, Server};
 use crate::pki::Pki;
+use crate::user_certificate::UserCertificate;
 use futures::StreamExt;
 use millpool_agent_core::identity::Identity;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use opcua_client::{
     Client, ClientBuilder, IdentityToken, MonitoredItemMap, OnSubscriptionNotificationCore, Session,
     SessionActivity, SessionConnectMode, SessionPollResult, SubscriptionActivity,
@@ -68,7 +68,7 @@ pub enum News {
     /// The session is connected or reactivated.
     Back,
     /// The session is over.
-    Over(String),
+    Over(Message),
 }
 
 /// An open session. Call [`Open::close`]: a session that is dropped is kept by the server for a while.
@@ -84,14 +84,6 @@ pub struct Open {
 impl Open {
     /// Opens a session.
     pub async fn connect(server: &Server, pki: &Pki) -> Result<Self, AdapterError> {
-        Self::connect_with(server, &Access::default(), pki).await
-    }
-
-    pub(crate) async fn connect_with(
-        server: &Server,
-        access: &Access,
-        pki: &Pki,
-    ) -> Result<Self, AdapterError> {
         let mut client = client(server, pki)?;
         let offered =
             tokio::time::timeout(ANSWER_MAX, client.get_server_endpoints_from_url(server.url.as_str()));
@@ -99,8 +91,8 @@ impl Open {
             Ok(offered) => offered,
             Err(error) => return Err(unreachable(&server.url, error).await),
         };
-        let endpoint = choose(&offered, server, access)?;
-        let opened = Self::open(&mut client, endpoint.clone(), server, access).await;
+        let endpoint = choose(&offered, server)?;
+        let opened = Self::open(&mut client, endpoint.clone(), server).await;
         opened.map_err(|error| explain(error, &endpoint, pki))
     }
 
@@ -108,12 +100,13 @@ impl Open {
         client: &mut Client,
         endpoint: EndpointDescription,
         server: &Server,
-        access: &Access,
     ) -> Result<Self, AdapterError> {
         let identity = match &server.identity {
-            Identity::Anonymous => {
-                access.user.as_ref().and_then(UserCertificate::token).unwrap_or(IdentityToken::Anonymous)
-            }
+            Identity::Anonymous => server
+                .user_certificate
+                .as_ref()
+                .and_then(UserCertificate::token)
+                .unwrap_or(IdentityToken::Anonymous),
             Identity::User { name, password } => IdentityToken::new_user_name(name, password.as_str()),
         };
         let (session, events) = client.connect_to_endpoint_directly(endpoint, identity)?;
@@ -125,10 +118,10 @@ impl Open {
         match tokio::time::timeout(2 * ANSWER_MAX, news.recv()).await {
             Ok(Some(News::Back)) => Ok(Self { session, news, sending, overrun, pump }),
             Ok(Some(News::Over(why))) => Err(AdapterError::Refused(why)),
-            Ok(_) => Err(AdapterError::Refused(
-                msg!("agent-session-not-opened", "the session closed while it was being opened")
-                    .into_sentence(),
-            )),
+            Ok(_) => Err(AdapterError::Refused(msg!(
+                "agent-session-not-opened",
+                "the session closed while it was being opened"
+            ))),
             Err(_) => {
                 pump.abort();
                 Err(AdapterError::TooLate(2 * ANSWER_MAX))
@@ -181,10 +174,7 @@ impl Open {
 
     /// The next thing that happens.
     pub async fn next(&mut self) -> News {
-        self.news
-            .recv()
-            .await
-            .unwrap_or_else(|| News::Over(msg!("agent-session-ended", "the session ended").into_sentence()))
+        self.news.recv().await.unwrap_or_else(|| News::Over(msg!("agent-session-ended", "the session ended")))
     }
 
     /// Closes the session, so that the server may take another.
@@ -244,23 +234,19 @@ impl OnSubscriptionNotificationCore for Notifications {
     fn on_subscription_notification(&mut self, message: NotificationMessage, _: MonitoredItemMap<'_>) {
         let is_keep_alive = message.notification_data.as_ref().is_none_or(|data| data.is_empty());
         if self.numbers.misses_some(message.sequence_number, is_keep_alive) {
-            return self.forward(News::Over(
-                msg!("agent-notifications-lost", "notification messages were lost").into_sentence(),
-            ));
+            return self
+                .forward(News::Over(msg!("agent-notifications-lost", "notification messages were lost")));
         }
         for data in message.notification_data.unwrap_or_default() {
             let news = if let Some(changes) = data.inner_as::<DataChangeNotification>() {
                 let values = changes.monitored_items.iter().flatten();
                 News::Values(values.map(|item| (item.client_handle, item.value.clone())).collect())
             } else if let Some(change) = data.inner_as::<StatusChangeNotification>() {
-                News::Over(
-                    msg!(
-                        "agent-subscription-ended",
-                        "the server ended the subscription: {status}",
-                        status = change.status
-                    )
-                    .into_sentence(),
-                )
+                News::Over(msg!(
+                    "agent-subscription-ended",
+                    "the server ended the subscription: {status}",
+                    status = change.status
+                ))
             } else {
                 continue;
             };
@@ -288,27 +274,24 @@ impl Pump {
     async fn forward(
         &self,
         events: impl futures::Stream<Item = Result<SessionPollResult, StatusCode>>,
-    ) -> String {
+    ) -> Message {
         futures::pin_mut!(events);
         let mut known = false;
         loop {
             let event = events.next().await;
             if self.overrun.load(Ordering::Relaxed) {
-                return msg!("agent-overrun", "values arrived faster than the agent could process them")
-                    .into_sentence();
+                return msg!("agent-overrun", "values arrived faster than the agent could process them");
             }
             let news = match event {
                 Some(Ok(SessionPollResult::Subscription(SubscriptionActivity::Publish))) => News::Published,
                 Some(Ok(SessionPollResult::Subscription(SubscriptionActivity::FatalFailure(code)))) => {
-                    return msg!("agent-subscription-failed", "the subscription failed: {code}", code)
-                        .into_sentence();
+                    return msg!("agent-subscription-failed", "the subscription failed: {code}", code);
                 }
                 Some(Ok(SessionPollResult::Reconnected(SessionConnectMode::NewSession(_)))) if known => {
                     return msg!(
                         "agent-server-restarted",
                         "the server no longer has the session; it has restarted"
-                    )
-                    .into_sentence();
+                    );
                 }
                 Some(Ok(SessionPollResult::Reconnected(_))) => {
                     known = true;
@@ -316,14 +299,16 @@ impl Pump {
                     self.session.trigger_publish_now();
                     News::Back
                 }
-                Some(Ok(SessionPollResult::ReconnectFailed(code))) if !known => return code.to_string(),
+                Some(Ok(SessionPollResult::ReconnectFailed(code))) if !known => {
+                    return Message::verbatim(code);
+                }
                 Some(Ok(SessionPollResult::SessionActivity(SessionActivity::KeepAliveFailed(code)))) => {
                     tracing::debug!(%code, "an OPC UA keep-alive failed");
                     continue;
                 }
                 Some(Ok(_)) => continue,
-                Some(Err(code)) => return code.to_string(),
-                None => return msg!("agent-session-closed", "the session was closed").into_sentence(),
+                Some(Err(code)) => return Message::verbatim(code),
+                None => return msg!("agent-session-closed", "the session was closed"),
             };
             // While this waits, the server queues further values. The timeout prevents a deadlock: the receiver may be
             // waiting for a response that only this loop can read.
@@ -331,8 +316,7 @@ impl Pump {
                 return msg!(
                     "agent-notifications-late",
                     "the agent did not process the server's notifications in time"
-                )
-                .into_sentence();
+                );
             }
         }
     }
@@ -370,7 +354,7 @@ fn client(server: &Server, pki: &Pki) -> Result<Client, AdapterError> {
         .max_array_length(ARRAY_MAX)
         .max_string_length(STRING_BYTES_MAX)
         .max_byte_string_length(STRING_BYTES_MAX);
-    builder.client().map_err(|why| AdapterError::Unusable(why.join("; ")))
+    builder.client().map_err(|why| AdapterError::Unusable(Message::verbatim(why.join("; "))))
 }
 
 #[cfg(test)]

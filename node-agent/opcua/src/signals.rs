@@ -83,7 +83,7 @@ impl Signal {
     ];
 
     /// Whether its values are numbers.
-    pub fn is_number(self) -> bool {
+    pub(crate) fn is_number(self) -> bool {
         matches!(self, Self::PartCount | Self::Load | Self::Power | Self::Energy)
     }
 
@@ -175,7 +175,7 @@ pub struct Signals {
 }
 
 /// What a mapped door's values can mean.
-pub const DOORS: [&str; 2] = ["closed", "open"];
+pub(crate) const DOORS: [&str; 2] = ["closed", "open"];
 
 impl Signals {
     /// Nothing is known yet of these variables.
@@ -188,12 +188,12 @@ impl Signals {
     }
 
     /// What the door's values mean.
-    pub fn with_doors(self, doors: BTreeMap<String, String>) -> Self {
+    pub(crate) fn with_doors(self, doors: BTreeMap<String, String>) -> Self {
         Self { doors, ..self }
     }
 
     /// The same variables, of which nothing is known.
-    pub fn emptied(&self) -> Self {
+    pub(crate) fn emptied(&self) -> Self {
         let values = self.values.keys().map(|variable| (*variable, Value::Bad)).collect();
         Self { values, ..self.clone() }
     }
@@ -206,7 +206,7 @@ impl Signals {
 
     /// Whether the mode is missing or forbids a remote start: the machine may be in setup, or someone may be at its
     /// panel. A mapped state is assumed to include the mode.
-    pub fn is_mode_unfit(&self) -> bool {
+    pub(crate) fn is_mode_unfit(&self) -> bool {
         let fits = |signal, modes: &[&str]| {
             !self.has(signal) || self.name(signal).is_some_and(|mode| modes.contains(&mode))
         };
@@ -219,7 +219,7 @@ impl Signals {
 
     /// Whether a machine fault would be visible. The program state is not enough: a program that an alarm aborted looks
     /// finished.
-    pub fn shows_faults(&self) -> bool {
+    pub(crate) fn shows_faults(&self) -> bool {
         self.states.is_some() || self.has(Signal::ItemState)
     }
 
@@ -317,15 +317,13 @@ impl Signals {
                     "agent-node-bad",
                     "the node of {name} has a bad status, or a value that is neither a number nor text",
                     name
-                )
-                .into_sentence();
+                );
                 let remedy = msg!(
                     "agent-node-bad-remedy",
                     "check the node on the control and the user's permission to read it, or correct \
                      signals.{name}",
                     name
-                )
-                .into_sentence();
+                );
                 return (mapped(signal) && signal != Signal::Jobs)
                     .then(|| Fault::new("no_value", message, remedy));
             };
@@ -352,7 +350,7 @@ impl Signals {
     }
 
     /// Why the state is unknown, unless [`Signals::faults`] names the cause.
-    pub fn why_unknown(&self) -> Option<Fault> {
+    pub(crate) fn why_unknown(&self) -> Option<Fault> {
         if let Some(states) = &self.states {
             let is_mapped = self.mapped(states) == Some(MachineState::Unknown);
             return is_mapped.then(|| Fault::mapped_to_unknown(Signal::State.name()));
@@ -362,16 +360,14 @@ impl Signals {
             "agent-nonstandard-state",
             "the server responds, but {signal} has no value that the standard defines",
             signal = signal.name()
-        )
-        .into_sentence();
+        );
         Some(Fault::new(
             "state_unknown",
             message,
             msg!(
                 "agent-nonstandard-state-remedy",
                 "check the control, or map signals.state to a node that it updates"
-            )
-            .into_sentence(),
+            ),
         ))
     }
 

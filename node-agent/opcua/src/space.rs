@@ -53,9 +53,7 @@ impl<'a> Space<'a> {
         let mut space = Self { session, namespaces: Vec::new(), children: HashMap::new() };
         let value = space.read(&VariableId::Server_NamespaceArray.into()).await?;
         let Some(Variant::Array(array)) = value else {
-            return Err(AdapterError::Unusable(
-                msg!("agent-no-namespaces", "it has no namespace array").into_sentence(),
-            ));
+            return Err(AdapterError::Unusable(msg!("agent-no-namespaces", "it has no namespace array")));
         };
         let uris = array.values.iter().take(NAMESPACES_MAX).map(|uri| match uri {
             Variant::String(uri) => uri.to_string(),
@@ -76,7 +74,7 @@ impl<'a> Space<'a> {
     }
 
     /// A namespace's URI; empty where the index is not one.
-    pub fn uri(&self, index: u16) -> &str {
+    pub(crate) fn uri(&self, index: u16) -> &str {
         self.namespaces.get(usize::from(index)).map_or("", String::as_str)
     }
 
@@ -94,8 +92,7 @@ impl<'a> Space<'a> {
                 "agent-namespace-index",
                 "{name:?} uses a namespace index, which can change; use nsu=URI;...",
                 name
-            )
-            .into_sentence();
+            );
             return Err(AdapterError::Mapping(why));
         }
         if let Some((uri, id)) = name.strip_prefix("nsu=").and_then(|rest| rest.split_once(';')) {
@@ -145,14 +142,11 @@ impl<'a> Space<'a> {
     pub async fn children(&mut self, of: &NodeId) -> Result<&[Child], AdapterError> {
         if !self.children.contains_key(of) {
             if self.children.len() >= BROWSED_MAX {
-                return Err(AdapterError::Unusable(
-                    msg!(
-                        "agent-browse-limit",
-                        "more than {browsed_max} nodes to browse",
-                        browsed_max = BROWSED_MAX
-                    )
-                    .into_sentence(),
-                ));
+                return Err(AdapterError::Unusable(msg!(
+                    "agent-browse-limit",
+                    "more than {browsed_max} nodes to browse",
+                    browsed_max = BROWSED_MAX
+                )));
             }
             let found =
                 self.browse(of, ReferenceTypeId::HierarchicalReferences, BrowseDirection::Forward).await?;
@@ -163,7 +157,7 @@ impl<'a> Space<'a> {
     }
 
     /// Whether a type is another, or descends from it.
-    pub async fn descends(&self, kind: &NodeId, from: &NodeId) -> Result<bool, AdapterError> {
+    pub(crate) async fn descends(&self, kind: &NodeId, from: &NodeId) -> Result<bool, AdapterError> {
         let mut kind = kind.clone();
         for _ in 0..TYPES_DEEP_MAX {
             if kind == *from {
@@ -184,7 +178,7 @@ impl<'a> Space<'a> {
     }
 
     /// Variables' values, in order; none for one that has no good value.
-    pub async fn read_all(&self, nodes: &[NodeId]) -> Result<Vec<Option<Variant>>, AdapterError> {
+    pub(crate) async fn read_all(&self, nodes: &[NodeId]) -> Result<Vec<Option<Variant>>, AdapterError> {
         let wanted: Vec<_> = nodes
             .iter()
             .map(|node| ReadValueId {
@@ -195,15 +189,12 @@ impl<'a> Space<'a> {
             .collect();
         let values = self.session.read(&wanted, TimestampsToReturn::Neither, 0.0).await?;
         if values.len() != nodes.len() {
-            return Err(AdapterError::Unusable(
-                msg!(
-                    "agent-values-missing",
-                    "it returned {returned} of {wanted} values",
-                    returned = values.len(),
-                    wanted = nodes.len()
-                )
-                .into_sentence(),
-            ));
+            return Err(AdapterError::Unusable(msg!(
+                "agent-values-missing",
+                "it returned {returned} of {wanted} values",
+                returned = values.len(),
+                wanted = nodes.len()
+            )));
         }
         let good =
             |value: DataValue| value.value.filter(|_| value.status.is_none_or(|status| status.is_good()));
@@ -259,7 +250,7 @@ impl<'a> Space<'a> {
 }
 
 /// The folder of everything that a server is about.
-pub fn objects() -> NodeId {
+pub(crate) fn objects() -> NodeId {
     ObjectId::ObjectsFolder.into()
 }
 

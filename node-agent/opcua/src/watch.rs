@@ -156,12 +156,12 @@ impl Watch {
     }
 
     /// Stops waiting for a variable that the server rejected.
-    pub fn give_up_on(&mut self, variable: usize) {
+    pub(crate) fn give_up_on(&mut self, variable: usize) {
         self.awaited.remove(&variable);
     }
 
     /// Whether an initial value is outstanding.
-    pub fn awaits(&self) -> bool {
+    pub(crate) fn awaits(&self) -> bool {
         !self.awaited.is_empty()
     }
 
@@ -225,11 +225,6 @@ impl Watch {
             batch.gap(now_ms, "no connection to the server; its queued values were read after reconnecting");
         }
         batch.finish(now_ms)
-    }
-
-    #[doc(hidden)]
-    pub fn tell(&mut self, seen: Vec<Seen>, now_ms: i64) -> Vec<MachineEvent> {
-        self.record(seen, now_ms)
     }
 
     /// When a value changed, if its timestamp can be believed.

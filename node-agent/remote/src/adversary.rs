@@ -11,7 +11,7 @@ use crate::quarantine::{Part, Quarantine, Supply};
 use crate::run::{Input, MachineHandle, Omitted, Options, run};
 use crate::{Action, CommandRequest, Line};
 use millpool_agent_core::clock::Clock;
-use millpool_agent_core::command::{Answer, CommandOutcome, MachineCommand, Verb};
+use millpool_agent_core::command::{Answer, CommandOutcome, MachineCommand};
 use millpool_agent_core::dispatch::StoredList;
 use millpool_agent_core::environment::Environment;
 use millpool_agent_core::health::Health;
@@ -20,6 +20,8 @@ use millpool_agent_core::job::{Listed, Standing};
 use millpool_agent_core::outbox::{self, BYTES_MAX_DEFAULT, Outbox};
 use millpool_agent_core::program::{Program, RequestedProgram, Sha256};
 use millpool_agent_core::rng::Rng;
+use millpool_agent_core::verb::Verb;
+use millpool_messages::Message;
 use millpool_proto::v1::{DispatchItem, DispatchList, MachineState, RemoteSession};
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -245,7 +247,7 @@ const TAKEN_BACK: Duration = Duration::from_secs(LEASE.as_secs() + 8);
 
 /// What the coordinator sends, in its order.
 #[derive(Clone)]
-enum Message {
+enum Delivery {
     /// The agent's heartbeat of then has been heard.
     Beat(Instant),
     Sessions(Vec<RemoteSession>),
@@ -270,7 +272,7 @@ struct World {
     agent: Agent,
     outbox: Outbox,
     /// Messages on their way, with the time at which they arrive.
-    stream: VecDeque<(Instant, Message)>,
+    stream: VecDeque<(Instant, Delivery)>,
     /// What the adversary keeps, and delivers when it likes.
     withheld: Vec<CommandRequest>,
     /// The agent's heartbeat that the coordinator heard last.
@@ -347,10 +349,10 @@ fn carry_out(
             truth.obey(bid);
             return (
                 Vec::new(),
-                CommandOutcome::Answered { done: true, status: 1, words: "done".to_owned() },
+                CommandOutcome::Answered { done: true, status: 1, words: Message::verbatim("done") },
             );
         }
-        return (Vec::new(), CommandOutcome::NotAsked("it is not done".to_owned()));
+        return (Vec::new(), CommandOutcome::NotAsked(Message::verbatim("it is not done")));
     }
     let mut interlocks = match (bid.verb, omitted) {
         (Verb::Update, Some(Omitted::Allowed)) => Vec::new(),
@@ -360,29 +362,29 @@ fn carry_out(
     let open = interlocks.iter().any(|lock| !lock.holds) && omitted != Some(Omitted::Interlocks);
     let late = bid.permit.check().is_err() && omitted != Some(Omitted::LastLook);
     if open || late {
-        return (interlocks, CommandOutcome::NotAsked("open, or late".to_owned()));
+        return (interlocks, CommandOutcome::NotAsked(Message::verbatim("open, or late")));
     }
     truth.witness(bid);
     truth.catch_up();
     let came = match (bid.verb, bid.of()) {
         // There is nothing to take back; yet.
         (Verb::RevokeStart, None) if truth.allowed.is_none() => {
-            CommandOutcome::Spent("there is none".to_owned())
+            CommandOutcome::Spent(Message::verbatim("there is none"))
         }
         (Verb::RevokeStart, Some(_)) if truth.allowed.is_none() => {
-            CommandOutcome::Rejected("there is none".to_owned())
+            CommandOutcome::Rejected(Message::verbatim("there is none"))
         }
         (_, of) if truth.refuses => {
             truth.kept_at = of.is_none().then(Instant::now).or(truth.kept_at);
-            CommandOutcome::Rejected("BadNotExecutable".to_owned())
+            CommandOutcome::Rejected(Message::verbatim("BadNotExecutable"))
         }
         (Verb::Start, Some((epoch, nonce))) if truth.allowed.is_none() && nonce % 5 == 1 => {
             truth.late = Some((epoch, Instant::now() + Duration::from_secs(epoch % 20)));
-            CommandOutcome::NoAnswer("BadTimeout".to_owned())
+            CommandOutcome::NoAnswer(Message::verbatim("BadTimeout"))
         }
         _ => {
             truth.obey(bid);
-            CommandOutcome::Answered { done: true, status: 1, words: "done".to_owned() }
+            CommandOutcome::Answered { done: true, status: 1, words: Message::verbatim("done") }
         }
     };
     (interlocks, came)
@@ -485,7 +487,7 @@ impl World {
         let changes_its_mind = roll(if refuses { 300 } else { 30 });
         if self.truth.lock().unwrap().cut.is_none() {
             self.heard = now;
-            self.send(Message::Beat(now));
+            self.send(Delivery::Beat(now));
         }
         if open {
             self.open_session();
@@ -499,7 +501,7 @@ impl World {
         if release && !self.withheld.is_empty() {
             let at = self.rng.between(0, self.withheld.len() as u64 - 1) as usize;
             let asked = self.withheld[at].clone();
-            self.deliver(Message::Asked(Box::new(asked)));
+            self.deliver(Delivery::Asked(Box::new(asked)));
         }
         if cut {
             self.stream.clear();
@@ -606,7 +608,7 @@ impl World {
         }
     }
 
-    fn send(&mut self, message: Message) {
+    fn send(&mut self, message: Delivery) {
         let stalls = self.rng.happens(20);
         let delay = if stalls { 3_000 } else { self.rng.between(0, 300) };
         let arrives = Instant::now() + Duration::from_millis(delay);
@@ -615,11 +617,11 @@ impl World {
         self.stream.push_back((arrives, message));
     }
 
-    fn deliver(&self, message: Message) {
+    fn deliver(&self, message: Delivery) {
         match message {
-            Message::Beat(sent) => self.line.send_modify(|line| line.alive = line.alive.max(Some(sent))),
-            Message::Sessions(sessions) => self.line.send_modify(|line| line.sessions = sessions),
-            Message::Asked(asked) => drop(self.agent.told.try_send(Input::Asked(asked))),
+            Delivery::Beat(sent) => self.line.send_modify(|line| line.alive = line.alive.max(Some(sent))),
+            Delivery::Sessions(sessions) => self.line.send_modify(|line| line.sessions = sessions),
+            Delivery::Asked(asked) => drop(self.agent.told.try_send(Input::Asked(asked))),
         }
     }
 
@@ -628,7 +630,7 @@ impl World {
         let (open, up) = (truth.open.values().cloned().collect(), truth.cut.is_none());
         drop(truth);
         if up {
-            self.send(Message::Sessions(open));
+            self.send(Delivery::Sessions(open));
         }
     }
 
@@ -706,7 +708,7 @@ impl World {
         let up = truth.cut.is_none();
         drop(truth);
         if up && !self.rng.happens(200) {
-            self.send(Message::Asked(Box::new(asked.clone())));
+            self.send(Delivery::Asked(Box::new(asked.clone())));
         }
         if self.rng.happens(500) {
             self.withheld.push(asked);
@@ -725,7 +727,7 @@ impl World {
             good.map(|(asked, _)| CommandRequest { sent: Some(self.heard), ..asked.clone() }).collect();
         drop(truth);
         for asked in good {
-            self.send(Message::Asked(Box::new(asked)));
+            self.send(Delivery::Asked(Box::new(asked)));
         }
     }
 
@@ -759,7 +761,7 @@ impl World {
         self.line.send_replace(Line::default());
         if self.truth.lock().unwrap().cut.is_none() {
             self.heard = Instant::now();
-            self.send(Message::Beat(self.heard));
+            self.send(Delivery::Beat(self.heard));
             self.resend();
         }
     }
@@ -802,7 +804,7 @@ fn start(
         quarantine,
         supply: watch::channel(Some(supply)).1,
         health: health.clone(),
-        ground: environment.clone(),
+        environment: environment.clone(),
         omitted,
     };
     let (told, telling) = mpsc::channel(64);

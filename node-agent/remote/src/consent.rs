@@ -8,16 +8,14 @@
 //!
 //! A restart clears consents but keeps withdrawals, so it never allows what a person has forbidden.
 
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tokio::time::Instant;
 
 /// Maximum duration of a consent.
-pub const CONSENT_MAX: Duration = Duration::from_secs(8 * 3600);
-/// Default duration of a consent.
-pub const CONSENT_DEFAULT: Duration = Duration::from_secs(600);
+pub(crate) const CONSENT_MAX: Duration = Duration::from_secs(8 * 3600);
 
 /// What a plant allows on one machine, by its configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -36,9 +34,6 @@ impl Rule {
         self.programs.as_deref().filter(|folder| !folder.is_dir())
     }
 }
-
-// The name in release 20c6791.
-pub use ConsentScope as Extent;
 
 /// The scope of a consent.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -64,7 +59,7 @@ pub struct Consent {
 
 /// The current consents.
 #[derive(Clone, Debug, Default)]
-pub struct Consents {
+pub(crate) struct Consents {
     given: Vec<Consent>,
     /// Machines whose standing rules are suspended until the next consent.
     withdrawn: BTreeSet<String>,
@@ -107,7 +102,7 @@ impl Consents {
         holder: &str,
         rule: &Rule,
         now: Instant,
-    ) -> Option<String> {
+    ) -> Option<Message> {
         let meant = |consent: &&Consent| {
             consent.machine_id == machine_id
                 && now < consent.until
@@ -118,9 +113,8 @@ impl Consents {
         };
         let stands = || !self.withdrawn.contains(machine_id) && rule.standing.iter().any(|own| own == holder);
         match self.given.iter().find(meant) {
-            Some(consent) => Some(consent.by.clone()),
-            None => stands()
-                .then(|| msg!("remote-standing-rule", "standing rule for {holder}", holder).into_sentence()),
+            Some(consent) => Some(Message::verbatim(&consent.by)),
+            None => stands().then(|| msg!("remote-standing-rule", "standing rule for {holder}", holder)),
         }
     }
 }
@@ -137,12 +131,12 @@ mod tests {
         let consent = |to| Consent {
             machine_id: "m".to_owned(),
             to,
-            until: now + CONSENT_DEFAULT,
+            until: now + Duration::from_secs(600),
             by: "anna".to_owned(),
         };
         let mut consents = Consents::default();
         assert!(!consents.give(consent(ConsentScope::Holder("bo".to_owned()))));
-        assert_eq!(agrees(&consents, "bo").as_deref(), Some("anna"));
+        assert_eq!(agrees(&consents, "bo").as_ref().map(Message::english), Some("anna"));
         assert_eq!(agrees(&consents, "bi"), None, "nobody agreed to what the next buyer asks");
         assert!(agrees(&consents, "acme").is_some());
 

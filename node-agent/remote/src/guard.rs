@@ -4,8 +4,8 @@
 //! order, but never from an older session and never twice.
 
 use crate::{Action, CommandRequest};
-use millpool_agent_core::command::Verb;
-use millpool_messages::msg;
+use millpool_agent_core::verb::Verb;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::{DispatchItem, RemoteSession};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,10 +14,7 @@ use tokio::time::Instant;
 
 /// Age of the last echoed heartbeat at which the connection counts as lost. Coordinators echo at least every 5 s a heartbeat
 /// that is up to 1 s old, which leaves 2 s for the round trip.
-pub const LEASE: Duration = Duration::from_secs(8);
-
-// The name in release 20c6791.
-pub use AdmissionContext as Known;
+pub(crate) const LEASE: Duration = Duration::from_secs(8);
 
 /// What the agent knows when a command comes.
 pub struct AdmissionContext<'a> {
@@ -39,7 +36,7 @@ pub struct AdmissionContext<'a> {
 
 /// What is remembered of a machine, through restarts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Seen {
+pub(crate) struct Seen {
     /// The highest session that asked something.
     epoch: u64,
     /// The nonces received in that session.
@@ -48,74 +45,70 @@ pub struct Seen {
 
 /// Why a command is not admitted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, thiserror::Error)]
+#[error("{}", self.message())]
 pub enum Refused {
     /// It is not here, cannot be commanded, or the plant does not allow it.
-    #[error("{}", msg!(
-        "remote-unsupported",
-        "the machine cannot be operated remotely: its protocol is read-only, or the plant has not enabled \
-         remote operation"
-    ).into_sentence())]
     Machine,
     /// There is no connection, or none that is known to be there.
-    #[error("{}", msg!(
-        "remote-disconnected",
-        "the agent is, or was just now, disconnected from the coordinator"
-    ).into_sentence())]
     CutOff,
     /// The session is closed or superseded.
-    #[error("{}", msg!(
-        "remote-session-closed",
-        "the session is closed, or a newer one was opened for the machine"
-    ).into_sentence())]
     Session,
     /// The command has expired, or its age is unknown.
-    #[error("{}", msg!(
-        "remote-expired",
-        "the command has expired, or its age is unknown"
-    ).into_sentence())]
     Stale,
     /// It was seen before.
-    #[error("{}", msg!(
-        "remote-duplicate",
-        "the command is a duplicate"
-    ).into_sentence())]
     Repeated,
     /// A later one was seen.
-    #[error("{}", msg!(
-        "remote-out-of-order",
-        "a later command of this session has already arrived"
-    ).into_sentence())]
     OutOfOrder,
     /// The booking's window is over.
-    #[error("{}", msg!(
-        "remote-window-ended",
-        "the booking's window has ended"
-    ).into_sentence())]
     Window,
     /// It is not on the dispatch list, or not yet due.
-    #[error("{}", msg!(
-        "remote-not-dispatched",
-        "the operation is not on the machine's dispatch list, or is not due yet"
-    ).into_sentence())]
     NotListed,
     /// Only the plant may ask it.
-    #[error("{}", msg!(
-        "remote-plant-only",
-        "only the plant may send this command"
-    ).into_sentence())]
     NotThePlant,
     /// The plant accepts this only at its console.
-    #[error("{}", msg!(
-        "remote-console-only",
-        "this plant gives consent and releases programs only at its own console"
-    ).into_sentence())]
     AtTheConsole,
+}
+
+impl Refused {
+    /// What is wrong, in a form that can be translated.
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Machine => msg!(
+                "remote-unsupported",
+                "the machine cannot be operated remotely: its protocol is read-only, or the plant has not \
+                 enabled remote operation"
+            ),
+            Self::CutOff => msg!(
+                "remote-disconnected",
+                "the agent is, or was just now, disconnected from the coordinator"
+            ),
+            Self::Session => msg!(
+                "remote-session-closed",
+                "the session is closed, or a newer one was opened for the machine"
+            ),
+            Self::Stale => msg!("remote-expired", "the command has expired, or its age is unknown"),
+            Self::Repeated => msg!("remote-duplicate", "the command is a duplicate"),
+            Self::OutOfOrder => {
+                msg!("remote-out-of-order", "a later command of this session has already arrived")
+            }
+            Self::Window => msg!("remote-window-ended", "the booking's window has ended"),
+            Self::NotListed => msg!(
+                "remote-not-dispatched",
+                "the operation is not on the machine's dispatch list, or is not due yet"
+            ),
+            Self::NotThePlant => msg!("remote-plant-only", "only the plant may send this command"),
+            Self::AtTheConsole => msg!(
+                "remote-console-only",
+                "this plant gives consent and releases programs only at its own console"
+            ),
+        }
+    }
 }
 
 type Check = fn(&CommandRequest, &AdmissionContext, &Seen) -> bool;
 
 /// The checks in order, each with its refusal. Duplicates are detected first, because only the original gets an outcome.
-pub const CHECKS: [(Refused, Check); 10] = [
+pub(crate) const CHECKS: [(Refused, Check); 10] = [
     (Refused::Machine, |_, known, _| known.commanded),
     (Refused::Session, |asked, known, seen| {
         let open = |session: &RemoteSession| {
@@ -161,7 +154,7 @@ const RECHECKED: [Refused; 6] = [
 
 /// Decides, and remembers what it admitted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Guard {
+pub(crate) struct Guard {
     machines: BTreeMap<String, Seen>,
     /// A check that is left out, to show that it is needed.
     #[cfg(test)]

@@ -31,16 +31,11 @@ pub mod permit;
 pub mod quarantine;
 pub mod run;
 
-pub use millpool_agent_core::command::{Answer, Bid, Came, CommandOutcome, MachineCommand, Verb};
-pub use millpool_agent_core::{interlock, program};
-
+use millpool_agent_core::program::{Program, RequestedProgram, Sha256};
+use millpool_agent_core::verb::Verb;
 use millpool_proto::v1::{RemoteAsked, RemoteCommand, RemoteSession, RemoteVerb};
-use program::{Program, RequestedProgram, Sha256};
 use std::time::Duration;
 use tokio::time::Instant;
-
-// The name in release 20c6791.
-pub use Action as Act;
 
 /// The action of a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -101,22 +96,22 @@ impl Action {
     }
 
     /// It lets the machine move.
-    pub fn moves(&self) -> bool {
+    pub(crate) fn moves(&self) -> bool {
         self.verb().is_some_and(Verb::moves)
     }
 
     /// It can only make the machine do less.
-    pub fn makes_safe(&self) -> bool {
+    pub(crate) fn makes_safe(&self) -> bool {
         matches!(self, Self::Withdraw) || self.verb().is_some_and(Verb::makes_safe)
     }
 
     /// Whether it grants a new permission.
-    pub fn lets_more(&self) -> bool {
+    pub(crate) fn lets_more(&self) -> bool {
         matches!(self, Self::Release(_) | Self::Consent(_))
     }
 
     /// Only the plant may ask it.
-    pub fn is_the_plants(&self) -> bool {
+    pub(crate) fn is_the_plants(&self) -> bool {
         match self {
             Self::Release(_) | Self::Consent(_) | Self::Withdraw => true,
             Self::Machine(verb, _) => *verb == Verb::Abort,
@@ -133,9 +128,6 @@ pub struct Line {
     /// The open sessions, as the coordinator last reported them.
     pub sessions: Vec<RemoteSession>,
 }
-
-// The name in release 20c6791.
-pub use CommandRequest as Asked;
 
 /// A received command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -184,7 +176,7 @@ impl CommandRequest {
     }
 
     /// The plant's member asks it.
-    pub fn is_by_the_plant(&self) -> bool {
+    pub(crate) fn is_by_the_plant(&self) -> bool {
         self.by.starts_with("member:")
     }
 

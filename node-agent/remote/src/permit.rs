@@ -1,14 +1,12 @@
 //! Final check of a queued command, immediately before the call: session, deadline, window, dispatch list and consent.
 
-pub use millpool_agent_core::command::{Command, Permit};
-
 use crate::consent::{Consents, Rule};
 use crate::guard::{AdmissionContext, Guard};
 use crate::{CommandRequest, Line};
 use millpool_agent_core::clock::Clock;
 use millpool_agent_core::command::Admission;
 use millpool_agent_core::dispatch::StoredList;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -40,7 +38,7 @@ impl Admission for Admitted {
         self.needs_consent
     }
 
-    fn check(&self) -> Result<(), String> {
+    fn check(&self) -> Result<(), Message> {
         let items = self.kept.borrow().items_of(&self.asked.machine_id);
         let line = self.line.borrow();
         let known = AdmissionContext {
@@ -52,18 +50,17 @@ impl Admission for Admitted {
             sessions: &line.sessions,
             items: &items,
         };
-        self.guard.still(&self.asked, &known).map_err(|refused| refused.to_string())?;
+        self.guard.still(&self.asked, &known).map_err(|refused| refused.message())?;
         if self.needs_consent && self.consent().is_none() {
             return Err(msg!(
                 "remote-consent-lapsed",
                 "the plant's consent to machine motion was withdrawn or has expired"
-            )
-            .into_sentence());
+            ));
         }
         Ok(())
     }
 
-    fn consent(&self) -> Option<String> {
+    fn consent(&self) -> Option<Message> {
         let CommandRequest { machine_id, holder, .. } = &self.asked;
         lock(&self.consents).find(machine_id, &self.asked.job(), holder, &self.rule, Instant::now())
     }

@@ -10,9 +10,8 @@ use millpool_agent_core::environment::Environment;
 use millpool_agent_core::fault::Fault;
 use millpool_agent_core::os;
 use millpool_agent_core::program::{PROGRAM_BYTES_MAX, Program, Sha256};
-use millpool_agent_core::text::nested;
 use millpool_agent_core::versioned::{self, Stamp, Unreadable, Versioned};
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use serde::{Deserialize, Serialize};
 use sha2::Digest as _;
 use std::collections::{BTreeMap, BTreeSet};
@@ -67,9 +66,6 @@ pub struct Released {
     #[serde(default)]
     pub own: bool,
 }
-
-// The name in release 20c6791.
-pub use PendingRelease as Leaving;
 
 /// A release in progress. Until it is dropped, no new job can use the name.
 #[derive(Debug)]
@@ -141,17 +137,15 @@ impl Quarantine {
                 "remote-quarantine-remedy",
                 "run the release that wrote it, or {otherwise}; then restart the agent",
                 otherwise
-            )
-            .into_sentence();
+            );
             Some(Fault::new(
                 "quarantine_unreadable",
                 msg!(
                     "remote-quarantine-unreadable",
                     "{path}: {why}",
                     path = path.display(),
-                    why = nested(&why)
-                )
-                .into_sentence(),
+                    why = why.message()
+                ),
                 remedy,
             ))
         };
@@ -176,13 +170,12 @@ impl Quarantine {
         supply: &dyn Supply,
         (epoch, nonce): (u64, u32),
         about: Waiting,
-    ) -> Result<String, String> {
+    ) -> Result<Message, Message> {
         let Waiting { program, bytes, .. } = &about;
         let (own, wanted) = (self.clone(), about.clone());
         let begun = self.environment.run(move || own.begin(epoch, nonce, &wanted)).await.flatten();
         let mut taking = begun.map_err(|error| {
             msg!("remote-quarantine-failed", "cannot store the program in quarantine: {error}", error)
-                .into_sentence()
         })?;
         while taking.length < *bytes {
             let part = supply.part(epoch, program.sha256, taking.length);
@@ -194,9 +187,8 @@ impl Quarantine {
                         "the download stalled for {timeout_s}s",
                         timeout_s = PART_WITHIN.as_secs()
                     )
-                    .into_sentence()
-                })
-                .flatten()?;
+                })?
+                .map_err(Message::verbatim)?;
             if part.is_empty() || taking.length + part.len() as u64 > *bytes {
                 let came = taking.length + part.len() as u64;
                 return Err(msg!(
@@ -205,20 +197,16 @@ impl Quarantine {
                     name = program.name,
                     received = came,
                     bytes
-                )
-                .into_sentence());
+                ));
             }
             let added = self.environment.run(move || taking.add(&part).map(|()| taking)).await.flatten();
-            taking = added.map_err(|error| {
-                msg!("remote-write-failed", "cannot write the program: {error}", error).into_sentence()
-            })?;
+            taking = added
+                .map_err(|error| msg!("remote-write-failed", "cannot write the program: {error}", error))?;
         }
         let own = self.clone();
         let kept = self.environment.run(move || own.keep(taking, &about)).await;
-        kept.map_err(|error| {
-            msg!("remote-write-failed", "cannot write the program: {error}", error).into_sentence()
-        })
-        .flatten()
+        kept.map_err(|error| msg!("remote-write-failed", "cannot write the program: {error}", error))
+            .flatten()
     }
 
     fn begin(&self, epoch: u64, nonce: u32, about: &Waiting) -> std::io::Result<Download> {
@@ -236,8 +224,7 @@ impl Quarantine {
                 held,
                 waiting_max = WAITING_MAX,
                 bytes_max = BYTES_MAX
-            )
-            .into_sentence();
+            );
             return Err(std::io::Error::other(words));
         }
         let dir = self.dir.join(&about.machine_id);
@@ -251,10 +238,9 @@ impl Quarantine {
         })
     }
 
-    fn keep(&self, taking: Download, about: &Waiting) -> Result<String, String> {
-        let failed = |error: std::io::Error| {
-            msg!("remote-write-failed", "cannot write the program: {error}", error).into_sentence()
-        };
+    fn keep(&self, taking: Download, about: &Waiting) -> Result<Message, Message> {
+        let failed =
+            |error: std::io::Error| msg!("remote-write-failed", "cannot write the program: {error}", error);
         let Download { file, part, hasher, .. } = taking;
         let (found, wanted) = (Sha256::finished(hasher), about.program.sha256);
         if found != wanted && !self.trusts() {
@@ -265,8 +251,7 @@ impl Quarantine {
                 name = about.program.name,
                 found,
                 wanted
-            )
-            .into_sentence());
+            ));
         }
         file.sync_all().map_err(failed)?;
         let json = versioned::to_json(about);
@@ -279,27 +264,25 @@ impl Quarantine {
             "in quarantine: {program}, {bytes} bytes; waiting for the plant to release it",
             program = words,
             bytes = about.bytes
-        )
-        .into_sentence())
+        ))
     }
 
     /// A program is about to be released, unless another of its name is.
-    pub fn begin_release(&self, machine_id: &str, program: &Program) -> Result<PendingRelease, String> {
+    pub fn begin_release(&self, machine_id: &str, program: &Program) -> Result<PendingRelease, Message> {
         let Program { name, .. } = program;
         if !lock(&self.leaving).insert((machine_id.to_owned(), name.clone())) {
             return Err(msg!(
                 "remote-release-in-progress",
                 "{name} is being released; try again in a moment",
                 name
-            )
-            .into_sentence());
+            ));
         }
         let (machine_id, program, all) = (machine_id.to_owned(), program.clone(), self.leaving.clone());
         Ok(PendingRelease { machine_id, program, all })
     }
 
     /// Whether a program of this name is being released.
-    pub fn is_leaving(&self, machine_id: &str, name: &str) -> bool {
+    pub(crate) fn is_leaving(&self, machine_id: &str, name: &str) -> bool {
         lock(&self.leaving).contains(&(machine_id.to_owned(), name.to_owned()))
     }
 
@@ -310,14 +293,14 @@ impl Quarantine {
         leaving: PendingRelease,
         folder: &Path,
         readers: Vec<String>,
-        in_use: impl FnOnce() -> Option<String> + Send + 'static,
-    ) -> Result<String, String> {
+        in_use: impl FnOnce() -> Option<Message> + Send + 'static,
+    ) -> Result<Message, Message> {
         let (own, folder) = (self.clone(), folder.to_owned());
         let released = self.environment.run(move || {
             let _alone = lock(&own.record);
             own.install(&leaving.machine_id, &leaving.program, &folder, &readers, in_use)
         });
-        released.await.map_err(|error| error.to_string()).flatten()
+        released.await.map_err(Message::verbatim).flatten()
     }
 
     fn install(
@@ -326,8 +309,8 @@ impl Quarantine {
         program: &Program,
         folder: &Path,
         readers: &[String],
-        in_use: impl FnOnce() -> Option<String>,
-    ) -> Result<String, String> {
+        in_use: impl FnOnce() -> Option<Message>,
+    ) -> Result<Message, Message> {
         let Program { name, sha256 } = program;
         let source = self.content(machine_id, program);
         let content = os::busy::retry(|| std::fs::read(&source));
@@ -338,19 +321,17 @@ impl Quarantine {
                 program,
                 machine_id
             )
-            .into_sentence()
         })?;
         if Sha256::of(&content) != *sha256 && !self.trusts() {
             return Err(msg!(
                 "remote-quarantine-changed",
                 "the quarantined file {name} changed after it was received; discard it",
                 name
-            )
-            .into_sentence());
+            ));
         }
         let target = folder.join(name);
         let (mut released, came) = (self.released(machine_id)?, self.releases_of(name, readers)?);
-        let failed = |error: std::io::Error| format!("{}: {error}", target.display());
+        let failed = |error: std::io::Error| Message::verbatim(format!("{}: {error}", target.display()));
         // Write a temporary file first, so that the ownership and in-use checks come immediately before the rename.
         let part = TempFile::write(&target, &content).map_err(|error| {
             msg!(
@@ -358,7 +339,6 @@ impl Quarantine {
                 "{error}; check that the agent's user may write to this folder",
                 error = failed(error)
             )
-            .into_sentence()
         })?;
         let there = self.may_replace(&target, program, &came, in_use)?;
         if !there {
@@ -378,12 +358,11 @@ impl Quarantine {
             "released: {program} is now in {folder}",
             program,
             folder = folder.display()
-        )
-        .into_sentence())
+        ))
     }
 
     /// The releases of this file for all machines that share the folder. One machine's release is not another's own program.
-    fn releases_of(&self, name: &str, readers: &[String]) -> Result<Vec<Sha256>, String> {
+    fn releases_of(&self, name: &str, readers: &[String]) -> Result<Vec<Sha256>, Message> {
         let mut came = Vec::new();
         for reader in readers {
             let released = self.released(reader)?.remove(name).filter(|released| !released.own);
@@ -398,12 +377,12 @@ impl Quarantine {
         target: &Path,
         program: &Program,
         came: &[Sha256],
-        in_use: impl FnOnce() -> Option<String>,
-    ) -> Result<bool, String> {
+        in_use: impl FnOnce() -> Option<Message>,
+    ) -> Result<bool, Message> {
         let found = match Sha256::of_file(target) {
             Ok(found) => found,
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(false),
-            Err(error) => return Err(format!("{}: {error}", target.display())),
+            Err(error) => return Err(Message::verbatim(format!("{}: {error}", target.display()))),
         };
         let name = &program.name;
         if found == Some(program.sha256) {
@@ -415,17 +394,10 @@ impl Quarantine {
                 "{path} is the plant's own program and is never replaced; use a different name for {name}",
                 path = target.display(),
                 name
-            )
-            .into_sentence());
+            ));
         }
         in_use().map_or(Ok(false), |why| {
-            Err(msg!(
-                "remote-program-in-use",
-                "{name} is in use and cannot be replaced: {why}",
-                name,
-                why = nested(&why)
-            )
-            .into_sentence())
+            Err(msg!("remote-program-in-use", "{name} is in use and cannot be replaced: {why}", name, why))
         })
     }
 
@@ -435,7 +407,7 @@ impl Quarantine {
         machine_id: &str,
         program: &Program,
         holder: Option<String>,
-    ) -> Result<String, String> {
+    ) -> Result<Message, Message> {
         let (own, id, thrown) = (self.clone(), machine_id.to_owned(), program.clone());
         let removed = self.environment.run(move || {
             let about =
@@ -445,38 +417,35 @@ impl Quarantine {
         match removed.await.ok().flatten() {
             Some(Ok(())) => {
                 metrics::counter!("millpool_agent_programs_total", "what" => "discarded").increment(1);
-                Ok(msg!("remote-discarded", "discarded: {program}", program).into_sentence())
+                Ok(msg!("remote-discarded", "discarded: {program}", program))
             }
             Some(Err(error)) => {
-                Err(msg!("remote-discard-failed", "{program} cannot be discarded: {error}", program, error)
-                    .into_sentence())
+                Err(msg!("remote-discard-failed", "{program} cannot be discarded: {error}", program, error))
             }
             None => Err(msg!(
                 "remote-not-quarantined",
                 "{program} is not in quarantine for {machine_id}",
                 program,
                 machine_id
-            )
-            .into_sentence()),
+            )),
         }
     }
 
     /// The programs released for a machine, by file name.
-    pub fn released(&self, machine_id: &str) -> Result<BTreeMap<String, Released>, String> {
+    pub fn released(&self, machine_id: &str) -> Result<BTreeMap<String, Released>, Message> {
         let path = self.dir.join(machine_id).join("released.json");
-        let unreadable = |error: std::io::Error| {
+        let unreadable = |error: Message| {
             msg!(
                 "remote-release-list-unreadable",
                 "{path}: {error}; the agent can no longer tell which programs were supplied remotely",
                 path = path.display(),
-                error = nested(&error)
+                error
             )
-            .into_sentence()
         };
         match os::busy::retry(|| std::fs::read(&path)) {
-            Ok(json) => read_released(&json).map_err(|error| unreadable(std::io::Error::other(error))),
+            Ok(json) => read_released(&json).map_err(|error| unreadable(error.message())),
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(BTreeMap::new()),
-            Err(error) => Err(unreadable(error)),
+            Err(error) => Err(unreadable(Message::verbatim(error))),
         }
     }
 
@@ -554,7 +523,7 @@ impl Drop for TempFile {
 
 /// Decodes `released.json`. Its keys are file names, so each entry carries the version.
 fn read_released(json: &[u8]) -> Result<BTreeMap<String, Released>, Unreadable> {
-    let damaged = |error: serde_json::Error| Unreadable::Damaged(error.to_string());
+    let damaged = |error: serde_json::Error| Unreadable::Damaged(Message::verbatim(error));
     let stamps: BTreeMap<String, Stamp> = serde_json::from_slice(json).map_err(damaged)?;
     stamps.values().try_for_each(|stamp| versioned::check(stamp.version))?;
     serde_json::from_slice(json).map_err(damaged)
@@ -610,10 +579,10 @@ mod tests {
         quarantine.keep(taking, &about).unwrap();
         assert_eq!(Quarantine::open(data.path(), &environment).list(), [about]);
         let strange = quarantine.discard("m", &program, Some("bi".to_owned())).await.unwrap_err();
-        assert!(strange.contains("is not in quarantine"), "another buyer's: {strange}");
+        assert!(strange.english().contains("is not in quarantine"), "another buyer's: {strange}");
         let leaving = quarantine.begin_release("m", &program).unwrap();
         assert!(quarantine.is_leaving("m", "p.nc"));
-        assert!(quarantine.begin_release("m", &program).unwrap_err().contains("is being released"));
+        assert!(quarantine.begin_release("m", &program).unwrap_err().english().contains("is being released"));
         quarantine.release(leaving, folder.path(), vec!["m".to_owned()], || None).await.unwrap();
         assert!(!quarantine.is_leaving("m", "p.nc"));
         let released = Quarantine::open(data.path(), &environment).released("m").unwrap();
@@ -622,7 +591,9 @@ mod tests {
 
         // An unreadable release list must not make a remote program look like the plant's own.
         std::fs::write(data.path().join("quarantine/m/released.json"), "{").unwrap();
-        assert!(quarantine.released("m").unwrap_err().contains("can no longer tell which programs"));
+        assert!(
+            quarantine.released("m").unwrap_err().english().contains("can no longer tell which programs")
+        );
     }
 
     #[tokio::test]
@@ -645,7 +616,10 @@ mod tests {
         for _ in 0..2 {
             release("m", "own.nc", b"G0").await.unwrap();
             let refused = release("m", "own.nc", b"G1").await.unwrap_err();
-            assert!(refused.contains("is the plant's own program and is never replaced"), "{refused}");
+            assert!(
+                refused.english().contains("is the plant's own program and is never replaced"),
+                "{refused}"
+            );
         }
         assert_eq!(std::fs::read(folder.path().join("own.nc")).unwrap(), b"G0");
         assert_eq!(files(folder.path()).len(), 1, "nothing is left of what was refused");

@@ -16,14 +16,15 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use grants::{Grant, Revoking};
 use millpool_agent_core::clock::Clock;
-use millpool_agent_core::command::{Answer, CommandOutcome, MachineCommand, Permit, Verb};
+use millpool_agent_core::command::{Answer, CommandOutcome, MachineCommand, Permit};
 use millpool_agent_core::dispatch::StoredList;
 use millpool_agent_core::environment::Environment;
 use millpool_agent_core::fault::Fault;
 use millpool_agent_core::health::Health;
 use millpool_agent_core::outbox::{Checkpoint, Entry, Outbox, OutboxError};
 use millpool_agent_core::program::{JobPrograms, Program, RequestedProgram};
-use millpool_agent_core::text::{self, nested, typed};
+use millpool_agent_core::text::{self, typed};
+use millpool_agent_core::verb::Verb;
 use millpool_agent_core::versioned;
 use millpool_messages::{Message, msg};
 use millpool_proto::v1::agent_event::What;
@@ -56,9 +57,6 @@ const STOP_WITHIN: Duration = Duration::from_secs(6);
 /// Commands that are being carried out; beyond these no program is fetched.
 const WORKS_MAX: usize = 8;
 
-// The name in release 20c6791.
-pub use Input as Told;
-
 /// An input to the task.
 #[derive(Debug)]
 pub enum Input {
@@ -75,7 +73,7 @@ pub enum Input {
         /// The person.
         by: String,
         /// Receives the confirmation or the error.
-        answer: oneshot::Sender<Result<String, String>>,
+        answer: oneshot::Sender<Result<Message, Message>>,
     },
     /// A person withdraws consent.
     Withdraw {
@@ -84,7 +82,7 @@ pub enum Input {
         /// The person.
         by: String,
         /// Receives the confirmation or the error.
-        answer: oneshot::Sender<Result<String, String>>,
+        answer: oneshot::Sender<Result<Message, Message>>,
     },
     /// A person releases or discards a quarantined program.
     Program {
@@ -97,12 +95,9 @@ pub enum Input {
         /// The person.
         by: String,
         /// Receives the confirmation or the error.
-        answer: oneshot::Sender<Result<String, String>>,
+        answer: oneshot::Sender<Result<Message, Message>>,
     },
 }
-
-// The name in release 20c6791.
-pub use MachineHandle as Hand;
 
 /// A machine that can be commanded.
 #[derive(Clone, Debug)]
@@ -160,7 +155,7 @@ pub struct Options {
     /// The machines' current states.
     pub health: Health,
     /// Where their files are read.
-    pub ground: Environment,
+    pub environment: Environment,
     /// A guard that is left out, to show that it is needed.
     #[cfg(test)]
     pub omitted: Option<Omitted>,
@@ -210,14 +205,12 @@ pub fn run(
                 msg!(
                     "remote-checkpoint-unreadable",
                     "remote operation is off, because its checkpoint cannot be used: {error}",
-                    error = nested(&error)
-                )
-                .into_sentence(),
+                    error = error.message()
+                ),
                 msg!(
                     "remote-checkpoint-remedy",
                     "run the release that wrote it; the checkpoint stays in the outbox"
-                )
-                .into_sentence(),
+                ),
             ));
             options.hands.clear();
         }
@@ -252,7 +245,7 @@ struct Remote {
     unread: Option<Bytes>,
     consents: Arc<Mutex<Consents>>,
     /// What machines answer: the command, by whose consent, the answer.
-    answers: JoinSet<(CommandRequest, String, Answer)>,
+    answers: JoinSet<(CommandRequest, Option<Message>, Answer)>,
     /// Unconfirmed start permissions that a machine may still apply, with the time of the call.
     unanswered: BTreeMap<Grant, Instant>,
     /// Permissions that are being revoked.
@@ -327,14 +320,14 @@ impl Remote {
         job: Option<String>,
         within: Duration,
         by: String,
-    ) -> Result<String, String> {
+    ) -> Result<Message, Message> {
         // Consent does not depend on the adapter being up.
         let adapter = self.options.ways.get(&machine_id);
         let can_move = |hand: &MachineHandle| {
             hand.takes_commands() || adapter.is_some_and(|it| it.same_channel(&hand.bids))
         };
         if !self.options.hands.get(&machine_id).is_some_and(can_move) {
-            return Err(Refused::Machine.to_string());
+            return Err(Refused::Machine.message());
         }
         if within.is_zero() || within > CONSENT_MAX {
             let hours = CONSENT_MAX.as_secs() / 3600;
@@ -343,8 +336,7 @@ impl Remote {
                 "for = {within_s} s: expected 1 s to {hours} h",
                 within_s = within.as_secs(),
                 hours
-            )
-            .into_sentence());
+            ));
         }
         let (what, to) = match (job, self.holder(&machine_id)) {
             (Some(job), _) => (text::job(&job), ConsentScope::Job(job)),
@@ -356,8 +348,7 @@ impl Remote {
                     "remote-consent-needs-operation",
                     "operation = none: expected BOOKING/OPERATION, because {machine_id} has no open session",
                     machine_id
-                )
-                .into_sentence());
+                ));
             }
         };
         tracing::info!(
@@ -382,11 +373,10 @@ impl Remote {
             minutes,
             what,
             rule
-        )
-        .into_sentence())
+        ))
     }
 
-    fn withdraw(&mut self, machine_id: &str, by: &str) -> Result<String, String> {
+    fn withdraw(&mut self, machine_id: &str, by: &str) -> Result<Message, Message> {
         tracing::info!(
             plant = self.options.plant_id,
             machine = machine_id,
@@ -401,11 +391,8 @@ impl Remote {
             true => Ok(msg!(
                 "remote-consent-withdrawn",
                 "consent withdrawn; commands that move the machine are rejected until you give consent again"
-            )
-            .into_sentence()),
-            false => {
-                Err(msg!("remote-nothing-to-withdraw", "there is no consent to withdraw").into_sentence())
-            }
+            )),
+            false => Err(msg!("remote-nothing-to-withdraw", "there is no consent to withdraw")),
         }
     }
 
@@ -428,7 +415,7 @@ impl Remote {
                     "remote-programs-only",
                     "this machine only receives programs; a person at the plant loads and starts them"
                 );
-                self.report(&asked, String::new(), Answer::not_asked(why.into_sentence())).await
+                self.report(&asked, None, Answer::not_asked(why)).await
             }
             Action::Machine(verb, wanted) => self.call_machine(asked, verb, wanted, &hand).await,
             Action::Put(program, bytes) => self.put(asked, program, bytes).await,
@@ -444,12 +431,12 @@ impl Remote {
             Action::Consent(within) => {
                 let (machine_id, job, by) = (asked.machine_id.clone(), asked.job(), asked.by.clone());
                 let said = self.consent(machine_id, Some(job), within, by);
-                self.report(&asked, asked.by.clone(), done(said)).await
+                self.report(&asked, Some(Message::verbatim(&asked.by)), done(said)).await
             }
             Action::Withdraw => {
                 let said = self.withdraw(&asked.machine_id, &asked.by);
                 self.revoke_lost().await?;
-                self.report(&asked, String::new(), done(said)).await
+                self.report(&asked, None, done(said)).await
             }
         }
     }
@@ -458,23 +445,20 @@ impl Remote {
     async fn work(
         &mut self,
         asked: CommandRequest,
-        work: impl Future<Output = Result<String, String>> + Send + 'static,
+        work: impl Future<Output = Result<Message, Message>> + Send + 'static,
     ) -> Result<(), OutboxError> {
         self.memory.pending.push((asked.epoch, asked.nonce, asked.machine_id.clone()));
         self.keep(Vec::new()).await?;
         self.answers.spawn(async move {
             let answer = match tokio::time::timeout(WORK_WITHIN, work).await {
                 Ok(said) => done(said),
-                Err(_) => Answer::not_asked(
-                    msg!(
-                        "remote-timed-out",
-                        "timed out after {timeout_s}s",
-                        timeout_s = WORK_WITHIN.as_secs()
-                    )
-                    .into_sentence(),
-                ),
+                Err(_) => Answer::not_asked(msg!(
+                    "remote-timed-out",
+                    "timed out after {timeout_s}s",
+                    timeout_s = WORK_WITHIN.as_secs()
+                )),
             };
-            (asked, String::new(), answer)
+            (asked, None, answer)
         });
         Ok(())
     }
@@ -490,13 +474,12 @@ impl Remote {
         let permit = self.permit(&asked, &hand.rule);
         let consent = permit.consent();
         if consent.is_none() && permit.needs_consent() {
-            let why = msg!("remote-no-consent", "the plant has not given consent to machine motion")
-                .into_sentence();
-            return self.report(&asked, String::new(), Answer::not_asked(why)).await;
+            let why = msg!("remote-no-consent", "the plant has not given consent to machine motion");
+            return self.report(&asked, None, Answer::not_asked(why)).await;
         }
         let pinned = match self.pinned(&asked, verb, wanted.as_ref(), hand) {
             Ok(pinned) => pinned,
-            Err(why) => return self.report(&asked, String::new(), Answer::not_asked(why)).await,
+            Err(why) => return self.report(&asked, None, Answer::not_asked(why)).await,
         };
         self.memory.pending.push((asked.epoch, asked.nonce, asked.machine_id.clone()));
         if verb == Verb::Start {
@@ -513,7 +496,7 @@ impl Remote {
         if !self.omits(Omitted::Memory) {
             self.keep(Vec::new()).await?;
         }
-        let consent = consent.filter(|_| verb.moves()).unwrap_or_default();
+        let consent = consent.filter(|_| verb.moves());
         let items = self.options.kept.borrow().items_of(&asked.machine_id);
         let item = items.iter().find(|item| job_of(&item.booking_id, item.operation) == asked.job());
         let (answer, answered) = oneshot::channel();
@@ -567,7 +550,7 @@ impl Remote {
         match refused {
             // Only the original gets an outcome.
             Refused::Repeated => Ok(()),
-            refused => self.report(asked, String::new(), Answer::not_asked(refused.to_string())).await,
+            refused => self.report(asked, None, Answer::not_asked(refused.message())).await,
         }
     }
 
@@ -585,7 +568,7 @@ impl Remote {
     fn send_to_adapter(
         &mut self,
         asked: CommandRequest,
-        consent: String,
+        consent: Option<Message>,
         bid: MachineCommand,
         answered: oneshot::Receiver<Answer>,
         hand: &MachineHandle,
@@ -593,20 +576,18 @@ impl Remote {
         let deadline = asked.deadline().unwrap_or_else(Instant::now);
         let taken = hand.bids.try_send(bid).is_ok();
         self.answers.spawn(async move {
-            let no_answer =
-                |why: String| Answer { interlocks: Vec::new(), came: CommandOutcome::NoAnswer(why) };
+            let no_answer = |why| Answer { interlocks: Vec::new(), came: CommandOutcome::NoAnswer(why) };
             let answer = match tokio::time::timeout_at(deadline + ANSWER_GRACE, answered).await {
                 Ok(Ok(answer)) => answer,
-                _ if !taken => Answer::not_asked(
-                    msg!("remote-queue-full", "too many commands are queued for the machine").into_sentence(),
-                ),
-                Ok(Err(_)) => no_answer(
-                    msg!("remote-adapter-stopped", "the machine's adapter stopped during the command")
-                        .into_sentence(),
-                ),
-                Err(_) => no_answer(
-                    msg!("remote-adapter-timeout", "the machine's adapter did not respond").into_sentence(),
-                ),
+                _ if !taken => Answer::not_asked(msg!(
+                    "remote-queue-full",
+                    "too many commands are queued for the machine"
+                )),
+                Ok(Err(_)) => no_answer(msg!(
+                    "remote-adapter-stopped",
+                    "the machine's adapter stopped during the command"
+                )),
+                Err(_) => no_answer(msg!("remote-adapter-timeout", "the machine's adapter did not respond")),
             };
             (asked, consent, answer)
         });
@@ -616,7 +597,7 @@ impl Remote {
     async fn take(
         &mut self,
         asked: &CommandRequest,
-        consent: String,
+        consent: Option<Message>,
         answer: Answer,
     ) -> Result<(), OutboxError> {
         self.update_grants(asked, &answer.came);
@@ -630,7 +611,7 @@ impl Remote {
     async fn report(
         &mut self,
         asked: &CommandRequest,
-        consent: String,
+        consent: Option<Message>,
         answer: Answer,
     ) -> Result<(), OutboxError> {
         let outcome = self.outcome(consent, answer);
@@ -643,7 +624,7 @@ impl Remote {
         self.keep(vec![event]).await
     }
 
-    fn outcome(&self, consent: String, answer: Answer) -> RemoteOutcome {
+    fn outcome(&self, consent: Option<Message>, answer: Answer) -> RemoteOutcome {
         let (verdict, words, return_status) = match answer.came {
             CommandOutcome::NotAsked(why) => (RemoteVerdict::Refused, why, 0),
             CommandOutcome::Answered { done: true, status, words } => (RemoteVerdict::Done, words, status),
@@ -658,16 +639,16 @@ impl Remote {
         let locks = locks.map(|lock| Interlock {
             name: lock.name.to_owned(),
             holds: lock.holds,
-            typed_seen: Some((&lock.observation()).into()),
-            seen: lock.seen,
+            seen: lock.seen.to_string(),
+            typed_seen: Some((&lock.seen).into()),
         });
         RemoteOutcome {
             verdict: verdict.into(),
             at_s: self.options.clock.now_ms().div_euclid(1000),
-            words: text::cut(&words, 500).to_owned(),
+            words: text::cut(words.english(), 500).to_owned(),
             typed_words: typed(&words),
-            typed_consent: typed(&consent),
-            consent,
+            typed_consent: consent.as_ref().and_then(typed),
+            consent: consent.as_ref().map(Message::to_string).unwrap_or_default(),
             interlocks: locks.collect(),
             return_status,
         }
@@ -699,10 +680,9 @@ impl Remote {
     async fn report_interrupted(&mut self) -> Result<(), OutboxError> {
         let forgotten = std::mem::take(&mut self.memory.pending);
         let events = forgotten.into_iter().map(|(epoch, nonce, machine_id)| {
-            let why =
-                msg!("remote-agent-restarted", "the agent restarted during the command").into_sentence();
+            let why = msg!("remote-agent-restarted", "the agent restarted during the command");
             let answer = Answer { interlocks: Vec::new(), came: CommandOutcome::NoAnswer(why) };
-            self.event(&machine_id, (epoch, nonce), self.outcome(String::new(), answer), false)
+            self.event(&machine_id, (epoch, nonce), self.outcome(None, answer), false)
         });
         let events: Vec<_> = events.collect();
         if events.is_empty() { Ok(()) } else { self.keep(events).await }
@@ -740,7 +720,7 @@ impl Remote {
 }
 
 /// The result of a command that did not call the machine.
-fn done(said: Result<String, String>) -> Answer {
+fn done(said: Result<Message, Message>) -> Answer {
     match said {
         Ok(words) => Answer { interlocks: Vec::new(), came: CommandOutcome::Done(words) },
         Err(why) => Answer::not_asked(why),

@@ -22,7 +22,7 @@ use millpool_agent_opcua::pki::{Pki, PkiError};
 use millpool_agent_remote as remote;
 use millpool_agent_remote::consent::Rule;
 use millpool_agent_remote::quarantine::{Quarantine, Supply};
-use millpool_agent_remote::run::{Hand, Input};
+use millpool_agent_remote::run::{Input, MachineHandle};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -32,7 +32,7 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 /// How long a stopping agent tries to get its last events applied.
-pub const FLUSH_MAX: Duration = Duration::from_secs(3);
+pub(crate) const FLUSH_MAX: Duration = Duration::from_secs(3);
 /// How long remote operation may take to take back what machines were allowed.
 const REMOTE_MAX: Duration = Duration::from_secs(9);
 /// How long its adapters may take to end.
@@ -49,7 +49,7 @@ async fn end<T: 'static>(tasks: &mut JoinSet<T>, most: Duration) {
 
 /// An agent's options.
 #[derive(Clone, Debug)]
-pub struct Options<M = Machine> {
+pub struct Options {
     /// The plant.
     pub plant_id: String,
     /// The agent's name.
@@ -67,26 +67,7 @@ pub struct Options<M = Machine> {
     /// The session's deadlines and delays.
     pub timing: Timing,
     /// The machines.
-    pub machines: Vec<M>,
-}
-
-impl<M> Options<M> {
-    /// The same options, with the machines converted.
-    pub fn map_machines<N>(self, convert: impl FnOnce(Vec<M>) -> Vec<N>) -> Options<N> {
-        let Self {
-            plant_id,
-            agent_id,
-            data_dir,
-            outbox_bytes_max,
-            coordinators,
-            token,
-            tls,
-            timing,
-            machines,
-        } = self;
-        let machines = convert(machines);
-        Options { plant_id, agent_id, data_dir, outbox_bytes_max, coordinators, token, tls, timing, machines }
-    }
+    pub machines: Vec<Machine>,
 }
 
 /// Why an agent does not run.
@@ -177,13 +158,7 @@ impl ReportRouter {
 
 impl Agent {
     /// Opens what is on disk.
-    pub fn open<A: Into<Adapter>>(
-        options: Options<Machine<A>>,
-        clock: Clock,
-        environment: Environment,
-    ) -> Result<Self, AgentError> {
-        let convert = |Machine::<A> { id, adapter, remote }| Machine { id, adapter: adapter.into(), remote };
-        let options = options.map_machines(|machines| machines.into_iter().map(convert).collect());
+    pub fn open(options: Options, clock: Clock, environment: Environment) -> Result<Self, AgentError> {
         let plant = options.plant_id.clone();
         let health = Health::new(&options.plant_id, &options.agent_id);
         let at =
@@ -237,7 +212,7 @@ impl Agent {
     }
 
     /// Keeps its machines' raw samples there.
-    pub fn keep_samples(&mut self, samples: Samples) {
+    pub(crate) fn keep_samples(&mut self, samples: Samples) {
         self.samples = samples;
     }
 
@@ -292,7 +267,7 @@ impl Agent {
             let (line_sender, line) = watch::channel(remote::Line::default());
             let (supply_sender, supply) = watch::channel(None);
             let session = self.session(line_sender, supply_sender);
-            let mut session = tokio::spawn(session.run_in(Some(self.data_dir()), session_stop.clone()));
+            let mut session = tokio::spawn(session.run(Some(self.data_dir()), session_stop.clone()));
             let incoming = std::mem::replace(&mut self.remote.1, mpsc::channel(1).1);
             let options = self.remote_options(line, supply, ways);
             let mut remote = JoinSet::new();
@@ -346,7 +321,7 @@ impl Agent {
             quarantine: self.quarantine.clone(),
             supply,
             health: self.health.clone(),
-            ground: self.environment.clone(),
+            environment: self.environment.clone(),
         }
     }
 
@@ -366,7 +341,7 @@ impl Agent {
         let (outbox, dispatch) = (self.outbox.clone(), self.dispatch.clone());
         let (clock, environment, health) = (self.clock, self.environment.clone(), self.health.clone());
         let remote = self.remote.0.clone();
-        Session { options, clock, ground: environment, outbox, dispatch, health, line, supply, remote }
+        Session { options, clock, environment, outbox, dispatch, health, line, supply, remote }
     }
 
     fn start_adapters(&self, stop: &CancellationToken) -> Result<(Adapters, CommandSenders), AgentError> {
@@ -386,7 +361,7 @@ impl Agent {
     }
 
     /// The machines for which the plant allows remote operation or programs. The latter get a closed channel.
-    fn hands(&self, ways: &CommandSenders) -> BTreeMap<String, Hand> {
+    fn hands(&self, ways: &CommandSenders) -> BTreeMap<String, MachineHandle> {
         let hand = |machine: &Machine| {
             let rule = machine.remote.clone()?;
             let bids = if machine.adapter.takes_commands() {
@@ -394,7 +369,7 @@ impl Agent {
             } else {
                 mpsc::channel(1).0
             };
-            Some((machine.id.clone(), Hand { bids, rule }))
+            Some((machine.id.clone(), MachineHandle { bids, rule }))
         };
         self.options.machines.iter().filter_map(hand).collect()
     }
@@ -455,6 +430,3 @@ impl Host for Launcher<'_> {
 fn died_of(who: &str, died: &tokio::task::JoinError) -> OutboxError {
     OutboxError::Stopped(format!("{who} panicked: {died}"))
 }
-
-#[doc(hidden)]
-pub use ReportRouter as Ears;

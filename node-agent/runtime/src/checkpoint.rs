@@ -10,7 +10,7 @@ use millpool_agent_core::fault::Fault;
 use millpool_agent_core::history::History;
 use millpool_agent_core::manual_report::ReportError;
 use millpool_agent_core::outbox::Entry;
-use millpool_agent_core::text::{job, nested};
+use millpool_agent_core::text::job;
 use millpool_agent_core::versioned::{self, Unreadable};
 use millpool_agent_simulator as simulated;
 use millpool_messages::msg;
@@ -55,15 +55,13 @@ pub fn inspect(data_dir: &Path, machine: &Machine, bytes: &[u8]) -> Option<Fault
         return None;
     }
     let (code, cause, restore) = match problem {
-        Problem::Unreadable(newer @ Unreadable::Newer(_)) => (
-            "checkpoint_newer",
-            newer.to_string(),
-            msg!("agent-run-writer", "run the release that wrote it").into_sentence(),
-        ),
+        Problem::Unreadable(newer @ Unreadable::Newer(_)) => {
+            ("checkpoint_newer", newer.message(), msg!("agent-run-writer", "run the release that wrote it"))
+        }
         Problem::Unreadable(damaged) => (
             "checkpoint_unreadable",
-            damaged.to_string(),
-            msg!("agent-run-writer", "run the release that wrote it").into_sentence(),
+            damaged.message(),
+            msg!("agent-run-writer", "run the release that wrote it"),
         ),
         Problem::OtherAdapter(operation) => (
             "checkpoint_other_adapter",
@@ -71,36 +69,31 @@ pub fn inspect(data_dir: &Path, machine: &Machine, bytes: &[u8]) -> Option<Fault
                 "agent-other-adapter",
                 "another kind of adapter wrote it during {operation}",
                 operation = job(&operation)
-            )
-            .into_sentence(),
-            msg!("agent-other-adapter-remedy", "set the previous adapter until the operation is finished")
-                .into_sentence(),
+            ),
+            msg!("agent-other-adapter-remedy", "set the previous adapter until the operation is finished"),
         ),
     };
     let mut message = msg!(
         "agent-checkpoint",
         "the machine is not read, because its checkpoint cannot be used: {cause}",
-        cause = nested(&cause)
-    )
-    .into_sentence();
+        cause
+    );
     if let Err(error) = std::fs::create_dir_all(&folder).and_then(|()| std::fs::write(&held, bytes)) {
         message = msg!(
             "agent-checkpoint-no-copy",
             "{fault}; it stays in the outbox, but no copy could be written ({error})",
-            fault = nested(&message),
+            fault = message,
             error
-        )
-        .into_sentence();
+        );
     }
     let remedy = msg!(
         "agent-checkpoint-remedy",
         "{restore}; or rename {held} to {discarded}, restart the agent, and report the \
          operation in progress with `console start` and `console finish`",
-        restore = nested(&restore),
+        restore,
         held = held.display(),
         discarded = discarded.display()
-    )
-    .into_sentence();
+    );
     Some(Fault::new(code, message, remedy))
 }
 

@@ -6,7 +6,7 @@
 mod connections;
 
 use crate::metrics;
-pub use crate::metrics::Plant;
+use crate::metrics::Plant;
 use axum::Router;
 use axum::extract::State;
 use axum::http::{StatusCode, header};

@@ -51,7 +51,7 @@ pub struct Flags {
 
 /// Reads a token's text form. Line breaks that a mail program has added are ignored.
 pub fn read_token(text: &str) -> Option<JoinToken> {
-    let text: String = text.trim_start_matches('\u{feff}').split_whitespace().collect();
+    let text: String = text.split_whitespace().collect();
     let bytes = BASE64_URL_SAFE_NO_PAD.decode(text.strip_prefix(JOIN_TOKEN_PREFIX)?).ok()?;
     JoinToken::decode(&bytes[..]).ok().filter(|token| !token.secret.is_empty())
 }
@@ -75,13 +75,13 @@ pub fn run(flags: Flags, config: &Path) -> anyhow::Result<String> {
     ensure!(is_for_service || !flags.start, "the service reads {SERVICE_CONFIG}; omit --config or --start");
     // The token is on disk before it is registered, so an interrupted join can be repeated. Names differ for each join token,
     // so earlier credentials stay.
-    let name = &hex(&Sha256::digest(&ticket.secret))[..8];
+    let name = &hex::encode(Sha256::digest(&ticket.secret))[..8];
     let (token_file, ca_file) = (folder.join(format!("{name}.token")), folder.join(format!("{name}-ca.pem")));
     if !token_file.exists() {
         let mut random = [0; 32];
         getrandom::fill(&mut random)?;
         write(&ca_file, &ticket.ca_pem, &folder)?;
-        write(&token_file, &hex(&random), &folder)?;
+        write(&token_file, &hex::encode(random), &folder)?;
     }
     let token = millpool_files::text(&token_file)
         .with_context(|| format!("cannot read {}; {ELEVATION}", token_file.display()))?;
@@ -173,10 +173,6 @@ async fn call(ticket: &JoinToken, address: &str, token: &str) -> anyhow::Result<
     let mut request = tonic::Request::new(JoinRequest { secret: ticket.secret.clone(), token_sha256 });
     request.metadata_mut().insert("authorization", format!("Bearer {}", ticket.secret).parse()?);
     Ok(JoinServiceClient::new(channel).join(request).await?.into_inner())
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// Writes a file atomically. Root gives it to the owner of `like`, and only the configuration is readable by the group.

@@ -14,9 +14,7 @@ pub mod metrics;
 pub mod probe;
 pub mod process;
 pub mod protocols;
-#[doc(hidden)]
 pub mod recording;
 #[cfg(windows)]
-#[doc(hidden)]
 pub mod service;
 pub mod session;

@@ -5,38 +5,6 @@ use anyhow::Context as _;
 use std::io::IsTerminal as _;
 use tracing_subscriber::fmt::writer::BoxMakeWriter;
 
-/// Modules of `millpool_node_agent`, each with its log target after `millpool_agent_`.
-const TARGETS: [(&str, &str); 11] = [
-    ("::adapter::mtconnect", "mtconnect"),
-    ("::adapter::opcua", "opcua"),
-    ("::adapter::sparkplug", "mqtt"),
-    ("::adapter::simulated", "simulator"),
-    ("::adapter::shop", "core::context"),
-    ("::adapter::manual", "core::manual"),
-    ("::publish", "mqtt::publish"),
-    ("::replay", "mtconnect::replay"),
-    ("::remote", "remote"),
-    ("", "core"),
-    ("", "runtime"),
-];
-
-/// Extends a filter's directives for `millpool_node_agent` to the crates that hold the code.
-fn with_crates(filter: &str) -> String {
-    let mut directives = vec![filter.to_owned()];
-    for rest in filter.split(',').filter_map(|one| one.trim().strip_prefix("millpool_node_agent")) {
-        let (path, level) = rest.split_at(rest.find(['=', '[']).unwrap_or(rest.len()));
-        if path.is_empty() {
-            directives.push(format!("millpool_agent{level}"));
-            continue;
-        }
-        for (module, target) in TARGETS {
-            let below = path.strip_prefix(module).or(module.starts_with(path).then_some(""));
-            directives.extend(below.map(|below| format!("millpool_agent_{target}{below}{level}")));
-        }
-    }
-    directives.join(",")
-}
-
 /// Sends logs to standard error.
 pub fn start(config: &Config) -> anyhow::Result<()> {
     // The console of Windows 10 shows colour codes as text.
@@ -44,7 +12,7 @@ pub fn start(config: &Config) -> anyhow::Result<()> {
 }
 
 pub(crate) fn start_with(config: &Config, writer: BoxMakeWriter, has_colours: bool) -> anyhow::Result<()> {
-    let filter = tracing_subscriber::EnvFilter::try_new(with_crates(&config.log_level));
+    let filter = tracing_subscriber::EnvFilter::try_new(&config.log_level);
     let mut filter = filter.with_context(|| {
         format!("log.level = {:?}: expected a tracing filter, e.g. info", config.log_level)
     })?;
@@ -74,19 +42,4 @@ pub(crate) fn start_with(config: &Config, writer: BoxMakeWriter, has_colours: bo
         logs.init()
     }
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn filters_by_the_library_name_reach_its_crates() {
-        for (given, added) in [
-            ("info,millpool_node_agent=debug", "millpool_agent=debug"),
-            ("millpool_node_agent::adapter=warn", "millpool_agent_opcua=warn"),
-            ("millpool_node_agent::adapter::sparkplug::host", "millpool_agent_mqtt::host"),
-            ("millpool_node_agent::session=off", "millpool_agent_runtime::session=off"),
-        ] {
-            assert!(super::with_crates(given).split(',').any(|one| one == added), "{given}");
-        }
-    }
 }

@@ -151,7 +151,7 @@ pub fn install(collector: Option<Collector>, plants: &[Plant]) -> Result<Shown, 
 }
 
 /// Updates the gauges that are cheaper to compute per scrape than per change.
-pub fn gauges(plants: &[Plant]) {
+pub(crate) fn gauges(plants: &[Plant]) {
     for plant in plants {
         let (report, outbox) = (plant.health.report(), plant.outbox.status().borrow().clone());
         for (name, value) in [
@@ -163,6 +163,3 @@ pub fn gauges(plants: &[Plant]) {
         }
     }
 }
-
-#[doc(hidden)]
-pub use METRICS as METERS;

@@ -3,6 +3,7 @@
 use crate::{protocols, recording};
 use millpool_agent_core::fault::printable;
 use millpool_agent_core::probe::{Report, Request};
+use url::Url;
 
 /// Exit code when the endpoint cannot be read.
 const EXIT_UNAVAILABLE: u8 = 69;
@@ -30,18 +31,19 @@ pub async fn probe(request: Request) -> Result<String, String> {
     let Some(path) = &request.record else { return describe(request).await };
 
     let mut brief = request.clone();
-    brief.flags.seconds = brief.flags.seconds.min(LISTEN_BEFORE_RECORDING_S);
+    brief.seconds = brief.seconds.min(LISTEN_BEFORE_RECORDING_S);
     recording::record(&request, path, Box::pin(describe(brief))).await.map_err(|error| format!("{error:#}"))
 }
 
 async fn describe(mut request: Request) -> Result<String, String> {
     // MTConnect has no presets, so this is JSON.
-    if request.preset.is_some() && request.flags.url.starts_with("http") {
-        request.flags.url.insert_str(0, "json+");
+    if request.preset.is_some() && request.url.starts_with("http") {
+        request.url.insert_str(0, "json+");
     }
-    request.flags.url = with_default_port(&request.flags.url);
-    let (url, mut report) = (&request.flags.url, Report::default());
-    let (scheme, _) = url.split_once("://").unwrap_or_default();
+    request.url = with_default_port(&request.url);
+    let (url, mut report) = (&request.url, Report::default());
+    let parsed = Url::parse(url);
+    let scheme = parsed.as_ref().map_or("", Url::scheme);
     protocols::probe(scheme, &request, &mut report).await.unwrap_or_else(|| {
         let schemes = protocols::schemes().map(|(scheme, _)| format!("{scheme}://"));
         Err(format!("URL = {url:?}: expected {}", protocols::one_of(schemes)))
@@ -50,15 +52,15 @@ async fn describe(mut request: Request) -> Result<String, String> {
 }
 
 /// Adds the protocol's standard port if the URL has none, because the configuration requires one.
-fn with_default_port(url: &str) -> String {
-    let (scheme, rest) = url.split_once("://").unwrap_or_default();
-    let Some((_, Some(port))) = protocols::schemes().find(|(known, _)| *known == scheme) else {
-        return url.to_owned();
+fn with_default_port(given: &str) -> String {
+    let Ok(mut url) = Url::parse(given) else { return given.to_owned() };
+    let Some((scheme, Some(port))) = protocols::schemes().find(|(known, _)| *known == url.scheme()) else {
+        return given.to_owned();
     };
-    let (host, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
-    let path = if scheme == "opc.tcp" { path } else { path.trim_end_matches('/') };
-    let has_port = host.contains(':') && !host.ends_with(']');
-    if has_port { format!("{scheme}://{host}{path}") } else { format!("{scheme}://{host}:{port}{path}") }
+
+    let is_added = url.port().is_none() && url.set_port(Some(port)).is_ok();
+    let complete = if is_added { url.as_str() } else { given };
+    if scheme == "opc.tcp" { complete } else { complete.trim_end_matches('/') }.to_owned()
 }
 
 #[cfg(test)]

@@ -22,15 +22,14 @@ pub const EXIT_FAILED: u8 = 1;
 /// The configuration cannot be used.
 pub const EXIT_CONFIG: u8 = 78;
 /// At the start something on disk was damaged, not writable, or in use by another process.
-pub const EXIT_DISK: u8 = 74;
+pub(crate) const EXIT_DISK: u8 = 74;
 /// The HTTP address cannot be bound.
-pub const EXIT_ADDRESS: u8 = 69;
+pub(crate) const EXIT_ADDRESS: u8 = 69;
 
 /// How long remaining tasks may take once the agents have stopped.
 const STOP_MAX: std::time::Duration = std::time::Duration::from_secs(2);
 
 /// Calls [`run`] on a new runtime, and returns its exit code.
-#[doc(hidden)]
 pub fn run_to_end(config: Config) -> u8 {
     match tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build() {
         Ok(runtime) => {
@@ -129,7 +128,7 @@ async fn show(
     if http_listen.is_none() && collector.is_none() {
         return Ok(None);
     }
-    let plant = |agent: &Agent| http::Plant { health: agent.health(), outbox: agent.outbox() };
+    let plant = |agent: &Agent| metrics::Plant { health: agent.health(), outbox: agent.outbox() };
     let plants: Vec<_> = agents.iter().map(plant).collect();
     let shown = metrics::install(collector, &plants).context("installing the metrics recorder")?;
     if let Some(listen) = http_listen {

@@ -14,11 +14,11 @@ use std::path::PathBuf;
 
 /// A configured machine.
 #[derive(Clone, Debug)]
-pub struct Machine<A = Adapter> {
+pub struct Machine {
     /// Its id in the registry.
     pub id: String,
     /// How it is read.
-    pub adapter: A,
+    pub adapter: Adapter,
     /// What the plant allows of remote operation; `None` allows nothing.
     pub remote: Option<Rule>,
 }
@@ -94,7 +94,6 @@ macro_rules! protocols {
         /// `[[agent.machine]]`
         #[derive(Clone, Debug, Default, Deserialize)]
         #[serde(deny_unknown_fields, default)]
-        #[non_exhaustive]
         pub struct MachineSection {
             /// The machine's id in the registry.
             pub id: String,
@@ -114,7 +113,6 @@ macro_rules! protocols {
 
         /// A machine's protocol with its validated configuration.
         #[derive(Clone, Debug)]
-        #[non_exhaustive]
         pub enum Adapter {
             $(
                 #[doc = concat!("The adapter `", stringify!($name), "`.")]
@@ -195,9 +193,9 @@ protocols! {
     manual => Manual(millpool_agent_core::manual::Options),
     simulated => Simulated(millpool_agent_simulator::Options),
     simulated_control => SimulatedControl(millpool_agent_simulator::SimulatedControl),
-    mtconnect => Mtconnect(millpool_agent_mtconnect::Mtconnect),
-    opcua => Opcua(millpool_agent_opcua::Opcua),
-    sparkplug => Mqtt(millpool_agent_mqtt::Mqtt),
+    mtconnect => Mtconnect(millpool_agent_mtconnect::Options),
+    opcua => Opcua(millpool_agent_opcua::Options),
+    sparkplug => Mqtt(millpool_agent_mqtt::Options),
     modbus => Modbus(millpool_agent_modbus::Modbus),
     s7 => S7(millpool_agent_s7::S7),
     http => Http(millpool_agent_http::Http),

@@ -13,6 +13,7 @@ use tracing_subscriber::fmt::writer::BoxMakeWriter;
 /// Daily log files that are kept.
 const LOG_FILES: usize = 14;
 
+/// Manage the Windows service.
 #[derive(Debug, clap::Subcommand)]
 pub enum Command {
     /// Check the configuration, install or upgrade the service, and start it again.

@@ -15,6 +15,8 @@ mod link;
 mod refusals;
 mod witness;
 
+pub(crate) use addresses::host_port;
+
 use addresses::{Addresses, Target};
 use faults::Reporter;
 use futures::future::BoxFuture;
@@ -160,7 +162,7 @@ pub struct Session {
     /// The plant's clock.
     pub clock: Clock,
     /// The environment: connections and randomness.
-    pub ground: Environment,
+    pub environment: Environment,
     /// Events to send.
     pub outbox: Outbox,
     /// Where lists are kept.
@@ -176,13 +178,9 @@ pub struct Session {
 }
 
 impl Session {
-    /// Runs until `stop`, or until the outbox has stopped. Learned addresses are not stored.
-    pub fn run(self, stop: CancellationToken) -> BoxFuture<'static, Result<(), OutboxError>> {
-        self.run_in(None, stop)
-    }
-
-    /// The same, and keeps learned addresses in the plant's `folder`.
-    pub(crate) fn run_in(
+    /// Runs until `stop`, or until the outbox has stopped. Learned addresses are kept in the plant's
+    /// `folder`, if there is one.
+    pub fn run(
         self,
         folder: Option<&Path>,
         stop: CancellationToken,
@@ -190,7 +188,7 @@ impl Session {
         let mut addresses = Addresses::open(self.options.coordinators.clone(), folder);
         Box::pin(async move {
             let timing = self.options.timing.clone();
-            let mut backoff = Backoff::new(timing.retry_first, timing.retry_max, self.ground.rng());
+            let mut backoff = Backoff::new(timing.retry_first, timing.retry_max, self.environment.rng());
             let mut leader: Option<Target> = None;
             let mut redirects = 0;
             loop {
@@ -269,7 +267,7 @@ impl Session {
             Ok((link, welcome, channel, bearer)) => {
                 backoff.reset();
                 addresses.connected(target, &welcome.cluster_id);
-                addresses.save(&self.ground).await;
+                addresses.save(&self.environment).await;
                 let since_ms = self.clock.now_ms();
                 tracing::info!(
                     plant = self.options.plant_id,
@@ -301,7 +299,8 @@ impl Session {
         target: &Target,
     ) -> Result<(Link<'_>, wire::Welcome, Channel, Option<MetadataValue<Ascii>>), Ended> {
         let patience = self.options.timing.connect;
-        let channel = tokio::time::timeout(patience, self.ground.connect(self.dial(&target.address)?)).await;
+        let channel =
+            tokio::time::timeout(patience, self.environment.connect(self.dial(&target.address)?)).await;
         let channel = channel
             .map_err(|_| Ended::Lost(format!("connecting timed out after {patience:?}")))?
             .map_err(|error| Ended::Lost(chain(&error)))?;
@@ -329,14 +328,6 @@ impl Session {
         let Some(wire::CoordinatorMessage { body: Some(Down::Welcome(welcome)) }) = first else {
             return Err(Ended::Lost("the coordinator's first message is not a Welcome".to_owned()));
         };
-        // A coordinator before 0.2.0 does not check the Hello's cluster.
-        if let Some(expected) = target.cluster_id.as_ref().filter(|expected| **expected != welcome.cluster_id)
-        {
-            return Err(Ended::Lost(format!(
-                "the coordinator belongs to cluster {:?}, not {expected:?}",
-                welcome.cluster_id
-            )));
-        }
         self.compare(&welcome, &status.borrow())?;
         let acked_seq = status.borrow().acked_seq;
         self.take_missed_refusals(&welcome, acked_seq).await?;
@@ -465,10 +456,8 @@ fn classify(status: &Status) -> Ended {
     let info = status.get_details_error_info();
     let reason = info.as_ref().map(|info| info.reason.clone()).unwrap_or_default();
     if reason == "NOT_LEADER" {
-        let in_info = info.and_then(|mut info| info.metadata.remove("leader"));
-        let in_headers =
-            || status.metadata().get("leader").and_then(|value| value.to_str().ok()).map(str::to_owned);
-        if let Some(leader) = in_info.or_else(in_headers).filter(|leader| !leader.is_empty()) {
+        let leader = info.and_then(|mut info| info.metadata.remove("leader"));
+        if let Some(leader) = leader.filter(|leader| !leader.is_empty()) {
             return Ended::Elsewhere(leader);
         }
     }

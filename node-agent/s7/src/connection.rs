@@ -62,12 +62,12 @@ impl Failure {
             "check url, rack, slot and connection_type, and that the control allows S7 \
              communication (port 102, PUT/GET)"
         );
-        Fault::typed(code, message, remedy)
+        Fault::new(code, message, remedy)
     }
 }
 
 fn stopped() -> Fault {
-    Fault::typed(
+    Fault::new(
         "plc_stopped",
         msg!("agent-s7-stopped", "the PLC is not in RUN, so its values are out of date"),
         msg!("agent-s7-stopped-remedy", "check the control's alarms and the PLC's mode switch"),
@@ -75,7 +75,7 @@ fn stopped() -> Fault {
 }
 
 fn rejected(address: &str, code: u8) -> Fault {
-    Fault::typed(
+    Fault::new(
         "signal_not_read",
         msg!("agent-s7-rejected", "the PLC rejected reading {address} with code {code}", address, code),
         msg!(
@@ -171,13 +171,13 @@ impl Connection {
     }
 
     /// Whether the PLC accepts this access point. The session stays open.
-    pub async fn is_accepted(&mut self, timeout: Duration) -> bool {
+    pub(crate) async fn is_accepted(&mut self, timeout: Duration) -> bool {
         self.session = tokio::time::timeout(timeout, self.connect()).await.ok().and_then(Result::ok);
         self.session.is_some()
     }
 
     /// Asks until it is known whether the PLC reports its mode, so that later polls do not fail on that request.
-    pub async fn reports_mode(&mut self, timeout: Duration) -> bool {
+    pub(crate) async fn reports_mode(&mut self, timeout: Duration) -> bool {
         for _ in 0..ATTEMPTS_MAX {
             let failed = self.poll(&mut Query { addresses: Vec::new(), timeout }).await.is_err();
             if self.check.is_supported || (failed && self.check.attempts == 0) {

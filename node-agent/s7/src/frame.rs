@@ -130,7 +130,7 @@ impl Response {
         fits.then(|| Self { error: word(10), parameters: parameters.to_vec(), data: data.to_vec() })
     }
 
-    pub fn is_set_up(&self) -> bool {
+    pub(crate) fn is_set_up(&self) -> bool {
         self.parameters.first() == Some(&SET_UP)
     }
 

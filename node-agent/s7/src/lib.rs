@@ -12,6 +12,5 @@ mod options;
 mod probe;
 mod protocol;
 
-#[doc(hidden)]
 pub use connection::replay;
 pub use options::{S7, Settings};

@@ -3,6 +3,7 @@
 use crate::address::{Address, FORM, Kind};
 use crate::connection::{Endpoint, Query};
 use crate::frame::ConnectionType;
+use millpool_agent_core::address::HostPort;
 use millpool_agent_core::event::Power;
 use millpool_agent_core::mapping::SignalFile;
 use millpool_agent_core::polling::{self, Mapping};
@@ -12,6 +13,10 @@ use millpool_agent_core::settings::{self, Problems};
 use millpool_agent_core::state_rules::RuleSetting;
 use serde::Deserialize;
 use std::collections::BTreeMap;
+use url::Url;
+
+/// The standard port of ISO-on-TCP.
+pub(crate) const PORT: u16 = 102;
 
 pub(crate) const PRESETS: [(&str, &str); 2] = [
     (
@@ -62,7 +67,7 @@ pub struct S7 {
 
 impl Settings {
     pub(crate) fn for_probe(request: &Request, preset: Option<&str>) -> Self {
-        let (url, preset) = (request.flags.url.clone(), preset.map(str::to_owned));
+        let (url, preset) = (request.url.clone(), preset.map(str::to_owned));
         Self { url, preset, rack: request.rack, slot: request.slot, ..Self::default() }
     }
 
@@ -86,17 +91,21 @@ impl Settings {
     }
 
     pub(crate) fn endpoint(&self, field: &str, problems: &mut Problems) -> Option<Endpoint> {
-        let host = self.url.trim_end_matches('/').strip_prefix("s7://").unwrap_or_default();
-        let address = if host.contains(':') { host.to_owned() } else { format!("{host}:102") };
-        if !settings::is_address(&address) {
+        let Some(address) = self.address() else {
             return problems.wrong(&format!("{field}.url"), &self.url, "s7://host or s7://host:port");
-        }
+        };
         Some(Endpoint {
-            address,
+            address: address.to_string(),
             rack: problems.within(&format!("{field}.rack"), self.rack.unwrap_or(0), 0, 7),
             slot: problems.within(&format!("{field}.slot"), self.slot.unwrap_or(2), 0, 31),
             connection_type: self.connection_type,
         })
+    }
+
+    fn address(&self) -> Option<HostPort> {
+        let mut url = Url::parse(&self.url).ok().filter(|url| url.scheme() == "s7")?;
+        url.set_port(url.port().or(Some(PORT))).ok()?;
+        HostPort::of(&url)
     }
 
     fn mapping(&self, field: &str, power: Option<Power>, problems: &mut Problems) -> Option<Mapping> {

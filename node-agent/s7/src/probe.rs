@@ -16,13 +16,12 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 const SLOTS: [u8; 3] = [2, 1, 0];
 
 pub(crate) async fn probe(request: &Request, report: &mut Report) -> Result<(), String> {
-    let flags = &request.flags;
-    if flags.user.is_some() || flags.ca_file.is_some() {
+    if request.user.is_some() || request.ca_file.is_some() {
         return Err("S7 has no users or certificates; leave out --user and --ca-file".to_owned());
     }
     let endpoint = Problems::checked(|problems| Settings::for_probe(request, None).endpoint("s7", problems))?;
     let (endpoint, mut connection) = find_access_point(endpoint, request.slot).await;
-    report.note(format!("S7 PLC at {}", flags.url));
+    report.note(format!("S7 PLC at {}", request.url));
     if !connection.reports_mode(TIMEOUT).await {
         report.note("It does not report RUN or STOP. If the PLC stops, the machine keeps its last state.");
     }
@@ -37,8 +36,8 @@ pub(crate) async fn probe(request: &Request, report: &mut Report) -> Result<(), 
         }
         (Err(why), _) => return Err(why),
     };
-    report.machine("machine", "s7", flags);
-    report.set("url", &flags.url);
+    report.machine("machine", "s7", request);
+    report.set("url", &request.url);
     report.set("connection_type", endpoint.connection_type.name());
     report.line(format!("rack = {}\nslot = {}\n{mapping}", endpoint.rack, endpoint.slot));
     Ok(())

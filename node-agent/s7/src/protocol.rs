@@ -15,7 +15,7 @@ use millpool_agent_core::versioned::Unreadable;
 impl Protocol for S7 {
     type Settings = Settings;
     const REQUIRED: Option<&'static str> = Some("`url`, and `preset`, `signals.state` or `rules`");
-    const SCHEMES: &'static [(&'static str, Option<u16>)] = &[("s7", Some(102))];
+    const SCHEMES: &'static [(&'static str, Option<u16>)] = &[("s7", Some(crate::options::PORT))];
 
     fn configure(
         field: &str,

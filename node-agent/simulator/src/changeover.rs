@@ -8,7 +8,7 @@ use millpool_proto::v1::MachineState;
 impl Machine {
     /// Sets the changeovers, by start, of the list given to [`Machine::set_items`]. A changeover in progress that is no
     /// longer listed ends when the list arrived.
-    pub fn set_changeovers(&mut self, changeovers: Vec<Changeover>) {
+    pub(crate) fn set_changeovers(&mut self, changeovers: Vec<Changeover>) {
         let is_listed = |start_s: &i64| changeovers.iter().any(|listed| listed.start_s == *start_s);
         let memory = &mut self.memory;
         if !memory.changeovers_begun.last().is_some_and(is_listed) {

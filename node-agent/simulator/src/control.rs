@@ -1,7 +1,7 @@
 //! A simulated control, for trying remote operation. Its commands pass the same admission, consent, interlocks and last check as
 //! those of a real machine. It interprets no program, moves only when told to, and forgets its jobs in a restart.
 
-use millpool_agent_core::command::{Answer, CommandOutcome, MachineCommand, Permit, Verb};
+use millpool_agent_core::command::{Answer, CommandOutcome, MachineCommand, Permit};
 use millpool_agent_core::context::{AdapterContext, Call, Running};
 use millpool_agent_core::event::{MachineEvent, Power};
 use millpool_agent_core::interlock::{self, Fitness};
@@ -10,6 +10,7 @@ use millpool_agent_core::manual_report::ReportError;
 use millpool_agent_core::mapping::state_name;
 use millpool_agent_core::protocol::{Host, Protocol, StartError};
 use millpool_agent_core::settings::Problems;
+use millpool_agent_core::verb::Verb;
 use millpool_agent_core::{history::History, versioned};
 use millpool_messages::msg;
 use millpool_proto::v1::agent_event::What;
@@ -32,7 +33,6 @@ pub struct SimulatedControl {
     /// How long every program runs, plant seconds.
     program_s: u32,
     /// The plant accepts programs for it, but no commands.
-    #[doc(hidden)]
     #[serde(skip)]
     pub programs_only: bool,
 }
@@ -190,8 +190,8 @@ impl Control {
             false => (8, msg!("remote-simulated-refused", "not allowed in the simulated machine's state")),
         };
         let came = match command.permit {
-            Permit::Own { .. } if !done => CommandOutcome::Spent(words.into_sentence()),
-            _ => CommandOutcome::Answered { done, status, words: words.into_sentence() },
+            Permit::Own { .. } if !done => CommandOutcome::Spent(words),
+            _ => CommandOutcome::Answered { done, status, words },
         };
         Answer { interlocks, came }
     }

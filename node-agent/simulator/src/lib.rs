@@ -28,13 +28,13 @@ use millpool_agent_core::health;
 use millpool_agent_core::rng::Rng;
 use millpool_agent_core::text::typed;
 use millpool_agent_core::versioned::{self, Unreadable};
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{
     CountSource, DispatchItem, MachineDown, MachineState, MachineUp, OperationFinished, OperationProgress,
     OperationScrapped, OperationStarted, StateChanged,
 };
-use prost::Message;
+use prost::Message as _;
 use recorded::{Course, Recorded};
 
 /// Operations that a machine remembers to have done while they are still on its list.
@@ -85,7 +85,7 @@ impl Default for Options {
 }
 
 /// What a machine remembers through a restart.
-#[derive(Clone, PartialEq, Message)]
+#[derive(Clone, PartialEq, prost::Message)]
 pub struct Memory {
     #[prost(enumeration = "MachineState", tag = "1")]
     state: i32,
@@ -114,10 +114,10 @@ pub struct Memory {
 impl Memory {
     /// Decodes a checkpoint of the current or an earlier version.
     pub fn read(bytes: &[u8]) -> Result<Self, Unreadable> {
-        let memory = Self::decode(bytes).map_err(|error| Unreadable::Damaged(error.to_string()))?;
+        let memory = Self::decode(bytes).map_err(|error| Unreadable::Damaged(Message::verbatim(error)))?;
         versioned::check(memory.version)?;
         if memory == Self::default() {
-            return Err(Unreadable::Damaged("it has no known field".to_owned()));
+            return Err(Unreadable::Damaged(Message::verbatim("it has no known field")));
         }
         Ok(memory)
     }
@@ -129,7 +129,7 @@ impl Memory {
     }
 }
 
-#[derive(Clone, PartialEq, Message)]
+#[derive(Clone, PartialEq, prost::Message)]
 struct Running {
     #[prost(message, optional, tag = "1")]
     item: Option<DispatchItem>,
@@ -159,7 +159,7 @@ struct Running {
     course: Option<Course>,
 }
 
-#[derive(Clone, PartialEq, Message)]
+#[derive(Clone, PartialEq, prost::Message)]
 struct Over {
     #[prost(string, tag = "1")]
     booking_id: String,
@@ -396,10 +396,10 @@ impl Machine {
                 running.down_until_ms = at_ms + fate.repair_ms;
                 running.end_ms += fate.repair_ms;
                 let expected_until_s = (at_ms + fate.repair_ms + 999) / 1000;
-                let reason = msg!("agent-simulated-breakdown", "breakdown (simulated)").into_sentence();
+                let reason = msg!("agent-simulated-breakdown", "breakdown (simulated)");
                 let down = MachineDown {
                     typed_reason: typed(&reason),
-                    reason,
+                    reason: reason.to_string(),
                     expected_until_s,
                     ..MachineDown::default()
                 };

@@ -142,7 +142,7 @@ impl From<State> for MachineState {
 
 /// Where an operation's work stands; remembered with it.
 #[derive(Clone, PartialEq, Message)]
-pub struct Course {
+pub(crate) struct Course {
     /// What the machine does, seen or not.
     #[prost(enumeration = "MachineState", tag = "1")]
     state: i32,
@@ -173,7 +173,7 @@ impl Course {
     }
 
     /// The work begins, or goes on after a breakdown: in sight, with a cut.
-    pub fn go_on(&mut self, recorded: &Recorded, at_ms: i64) {
+    pub(crate) fn go_on(&mut self, recorded: &Recorded, at_ms: i64) {
         let mut rng = Rng::from_seed(self.rng);
         self.hidden = false;
         self.sight_until_ms = at_ms.saturating_add(recorded.seen.draw_ms(&mut rng));
@@ -219,7 +219,7 @@ impl Course {
     }
 
     /// For how long it has not cut until now.
-    pub fn paused_ms(&self, now_ms: i64) -> i64 {
+    pub(crate) fn paused_ms(&self, now_ms: i64) -> i64 {
         match self.state() {
             MachineState::Producing => self.paused_ms,
             _ => self.paused_ms + (now_ms - self.since_ms).max(0),

@@ -2,11 +2,17 @@
 
 use anyhow::Context;
 use clap::Parser;
+use flate2::read::GzDecoder;
 use millpool_agent_core::os;
-use millpool_node_agent::replay::{Options, Replay};
+use millpool_agent_mtconnect::replay::{Options, Replay};
+use std::fs::File;
+use std::io::Read;
 use std::net::{IpAddr, SocketAddr};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
+
+/// How much of a file is read, after unpacking.
+const FILE_BYTES_MAX: u64 = 1 << 30;
 
 /// An MTConnect agent that serves a recorded day: probe, current, sample and streaming sample.
 ///
@@ -15,9 +21,9 @@ use std::time::Duration;
 #[derive(Debug, Parser)]
 #[command(name = "millpool-mtconnect-replay", version)]
 struct Flags {
-    /// The device model, an MTConnectDevices document; may be gzipped.
+    /// The device model, an MTConnectDevices document; gzipped if its name ends in .gz.
     devices: PathBuf,
-    /// The recording, SHDR lines; may be gzipped.
+    /// The recording, SHDR lines; gzipped if its name ends in .gz.
     recording: PathBuf,
     /// The device's name in the model [default: the recording's file name up to the first dash].
     #[arg(long)]
@@ -48,9 +54,7 @@ async fn main() -> anyhow::Result<()> {
     let flags = Flags::parse();
     anyhow::ensure!(flags.speed > 0.0, "--speed {}: expected a number greater than 0", flags.speed);
     anyhow::ensure!(flags.buffer > 0, "--buffer 0: expected at least 1");
-    let read = |path: &PathBuf| std::fs::read(path).with_context(|| format!("reading {}", path.display()));
-    let devices = unzip(read(&flags.devices)?)?;
-    let recording = read(&flags.recording)?;
+    let (devices, recording) = (read(&flags.devices)?, read(&flags.recording)?);
     let named =
         flags.recording.file_name().and_then(|name| name.to_str()).and_then(|name| name.split('-').next());
     let device = flags.device.or(named.map(str::to_owned)).context("--device is required")?;
@@ -63,7 +67,7 @@ async fn main() -> anyhow::Result<()> {
         start_at_ms: start_at.map(jiff::Timestamp::as_millisecond),
         ..Options::new(&device)
     };
-    let replay = Replay::new(&String::from_utf8_lossy(&devices), &recording, options)?;
+    let replay = Replay::new(&devices, &recording, options)?;
     let address = SocketAddr::new(flags.listen, flags.port);
     let listener =
         tokio::net::TcpListener::bind(address).await.with_context(|| format!("listening on {address}"))?;
@@ -80,13 +84,16 @@ async fn main() -> anyhow::Result<()> {
     }
 }
 
-fn unzip(bytes: Vec<u8>) -> anyhow::Result<Vec<u8>> {
-    if !bytes.starts_with(&[0x1f, 0x8b]) {
-        return Ok(bytes);
-    }
-    let mut unzipped = Vec::new();
-    std::io::Read::read_to_end(&mut flate2::read::GzDecoder::new(bytes.as_slice()), &mut unzipped)?;
-    Ok(unzipped)
+/// Reads a text file, which is gzipped if its name says so.
+fn read(path: &Path) -> anyhow::Result<String> {
+    let context = || format!("reading {}", path.display());
+    let file = File::open(path).with_context(context)?;
+    let is_gzipped = path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("gz"));
+    let content: Box<dyn Read> = if is_gzipped { Box::new(GzDecoder::new(file)) } else { Box::new(file) };
+
+    let mut bytes = Vec::new();
+    content.take(FILE_BYTES_MAX).read_to_end(&mut bytes).with_context(context)?;
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
 async fn restart_on_signal(replay: Replay) {

@@ -1,4 +1,4 @@
-//! The parts of `millpool-node-agent` that belong to the process, not to the library.
+//! The command line of `millpool-node-agent`.
 
 pub(crate) mod commands;
 pub(crate) mod flags;

@@ -1,7 +1,7 @@
 //! Tests of the `samples` command against a running agent.
 
 use crate::support::{Cable, Coordinator, counterpart::free_port};
-use millpool_node_agent::samples::FOLDER;
+use millpool_agent_core::samples::FOLDER;
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{DispatchItem, DispatchList, MachineState};
 use std::path::{Path, PathBuf};
@@ -71,7 +71,7 @@ impl Drop for Shift {
 }
 
 async fn get(port: u16, path: &str) -> String {
-    let client = millpool_node_agent::adapter::mtconnect::client().unwrap();
+    let client = millpool_agent_mtconnect::client().unwrap();
     client.get(format!("http://127.0.0.1:{port}/{path}")).send().await.unwrap().text().await.unwrap()
 }
 

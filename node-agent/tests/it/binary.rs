@@ -2,7 +2,7 @@
 
 use crate::support::day::Day;
 use crate::support::{Cable, Coordinator, PATIENCE, counterpart::free_port};
-use millpool_node_agent::clock::Clock;
+use millpool_agent_core::clock::Clock;
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{DispatchItem, DispatchList};
 use millpool_testkit::collector::Collector;
@@ -59,7 +59,7 @@ impl Running {
 }
 
 async fn get(port: u16, path: &str) -> (u16, String) {
-    let client = millpool_node_agent::adapter::mtconnect::client().unwrap();
+    let client = millpool_agent_mtconnect::client().unwrap();
     for _ in 0..PATIENCE.as_millis() / 20 {
         if let Ok(response) = client.get(format!("http://127.0.0.1:{port}/{path}")).send().await {
             return (response.status().as_u16(), response.text().await.unwrap());

@@ -6,10 +6,10 @@ use millpool_agent_core::manual_report::{ManualReport, ReportRequest};
 use millpool_agent_core::outbox::Checkpoint;
 use millpool_agent_core::outbox::Entry;
 use millpool_agent_remote::quarantine::Quarantine;
-use millpool_node_agent::agent::Agent;
-use millpool_node_agent::agent::Machine;
-use millpool_node_agent::checkpoint::inspect;
-use millpool_node_agent::config::{File, Overrides, resolve};
+use millpool_agent_runtime::agent::Agent;
+use millpool_agent_runtime::checkpoint::inspect;
+use millpool_agent_runtime::config::{File, Overrides, resolve};
+use millpool_agent_runtime::protocols::Machine;
 use std::path::Path;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -65,7 +65,10 @@ fn open(dir: &Path, keep: impl Fn(&str) -> bool) -> Agent {
     Agent::open(options, config.clock, Environment::Machine).unwrap()
 }
 
-async fn say(agent: &millpool_node_agent::agent::ReportRouter, machine: &str) -> Result<String, ReportError> {
+async fn say(
+    agent: &millpool_agent_runtime::agent::ReportRouter,
+    machine: &str,
+) -> Result<String, ReportError> {
     let (answer, answered) = tokio::sync::oneshot::channel();
     let word = ManualReport::Count { operation: None, good: 1, end_ms: None };
     while agent.of(machine).is_none() {

@@ -1,10 +1,10 @@
 //! Configuration tests: every error names the field, the value and what is expected.
 
-use millpool_node_agent::agent::Adapter;
-use millpool_node_agent::config::otlp::OtlpFile;
-use millpool_node_agent::config::{Config, ConfigError, File, Overrides, resolve};
-use millpool_node_agent::remote::consent::Rule;
-use millpool_node_agent::session::Token;
+use millpool_agent_remote::consent::Rule;
+use millpool_agent_runtime::config::otlp::OtlpFile;
+use millpool_agent_runtime::config::{Config, ConfigError, File, Overrides, resolve};
+use millpool_agent_runtime::protocols::Adapter;
+use millpool_agent_runtime::session::Token;
 use std::path::Path;
 
 const GOOD: &str = include_str!("../data/good.toml");
@@ -34,8 +34,8 @@ fn several_plants_share_what_they_do_not_say_themselves() {
     let Adapter::Mtconnect(m4) = &second.machines[1].adapter else { panic!() };
     assert_eq!(m4.url, "http://10.0.0.1:5000");
     assert_eq!(m4.signals.len(), 2);
-    let Adapter::Sparkplug(m5) = &second.machines[2].adapter else { panic!() };
-    let Adapter::Sparkplug(m6) = &second.machines[3].adapter else { panic!() };
+    let Adapter::Mqtt(m5) = &second.machines[2].adapter else { panic!() };
+    let Adapter::Mqtt(m6) = &second.machines[3].adapter else { panic!() };
     assert_eq!((m5.broker.host.as_str(), m5.broker.port, &m5.broker), ("10.0.0.5", 1883, &m6.broker));
     assert_eq!(m5.broker.client_id, "millpool-p2");
     let address = m5.machine.address.as_ref().unwrap();
@@ -436,8 +436,7 @@ fn polled_protocols_and_programs_name_their_wrong_settings() {
         ("manual", "remote = {}", "set programs.folder"),
     ] {
         let text = format!("{GOOD}\n[[agent.machine]]\nid = 'm7'\nadapter = '{adapter}'\n{settings}");
-        let resolved =
-            millpool_agent_runtime::config::resolve(toml::from_str(&text).unwrap(), &Overrides::default());
+        let resolved = resolve(toml::from_str(&text).unwrap(), &Overrides::default());
         let problems = resolved.unwrap_err().to_string();
         assert!(problems.contains(expected), "{problems}");
     }

@@ -2,11 +2,20 @@
 
 use crate::support::plant::Plant;
 use crate::support::{Cable, Coordinator};
-use millpool_node_agent::adapter::history::Rules;
-use millpool_node_agent::adapter::manual_report::{Word, WordError};
-use millpool_node_agent::adapter::opcua::{self, CHANNEL_LIFETIME, Security, Server, pki::Pki};
-use millpool_node_agent::adapter::{Identity, Time, mtconnect, simulated, sparkplug};
-use millpool_node_agent::clock::Clock;
+use millpool_agent_core::clock::Clock;
+use millpool_agent_core::event::Time;
+use millpool_agent_core::history::Rules;
+use millpool_agent_core::identity::Identity;
+use millpool_agent_core::manual_report::{ManualReport, ReportError};
+use millpool_agent_core::state_rules::StateRules;
+use millpool_agent_mqtt as sparkplug;
+use millpool_agent_mqtt::broker::KEEP_ALIVE_S;
+use millpool_agent_mqtt::{Gateway, Selection};
+use millpool_agent_mtconnect as mtconnect;
+use millpool_agent_opcua as opcua;
+use millpool_agent_opcua::pki::Pki;
+use millpool_agent_opcua::{CHANNEL_LIFETIME, Security, Server};
+use millpool_agent_simulator as simulated;
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{AgentEvent, DispatchItem, DispatchList, OwnItem};
 use std::collections::BTreeMap;
@@ -198,11 +207,12 @@ async fn a_shift_at_a_machine_that_reports_nothing_is_told_once_through_a_cut_li
     assert_eq!(coordinator.durable.lock().unwrap().wrongs, Vec::<String>::new());
 }
 
-fn start(operation: &str) -> Word {
-    Word::Start { operation: operation.parse().ok(), setup: false, at_ms: None }
+fn start(operation: &str) -> ManualReport {
+    ManualReport::Start { operation: operation.parse().ok(), setup: false, at_ms: None }
 }
 
-const FINISH: Word = Word::Finish { operation: None, good: None, scrapped: 0, energy_wh: None, at_ms: None };
+const FINISH: ManualReport =
+    ManualReport::Finish { operation: None, good: None, scrapped: 0, energy_wh: None, at_ms: None };
 
 /// Says to an adapter what happens at its machine, and looks whether it is told.
 async fn shift_at(plant: Plant, what: &str) {
@@ -213,12 +223,12 @@ async fn shift_at(plant: Plant, what: &str) {
         ..Default::default()
     };
     plant.dispatch.keep(list, 0).await.unwrap();
-    assert_eq!(plant.say("m", FINISH).await, Err(WordError::NothingAtHand), "{what}");
+    assert_eq!(plant.say("m", FINISH).await, Err(ReportError::NothingAtHand), "{what}");
     assert_eq!(plant.say("m", start("a/0")).await.unwrap(), "a/0 started", "{what}");
     assert_eq!(plant.report("m").operation.as_deref(), Some("a/0"), "{what}");
-    let down = Word::Down { reason: "crash".to_owned(), until_ms: None };
+    let down = ManualReport::Down { reason: "crash".to_owned(), until_ms: None };
     assert_eq!(plant.say("m", down).await.unwrap(), "the machine is down", "{what}");
-    assert_eq!(plant.say("m", Word::Up).await.unwrap(), "the machine is available again", "{what}");
+    assert_eq!(plant.say("m", ManualReport::Up).await.unwrap(), "the machine is available again", "{what}");
     assert_eq!(plant.say("m", FINISH).await.unwrap(), "a/0 finished: 12 good", "{what}");
     let events = plant.events().await;
     let finished = |event: &&AgentEvent| matches!(&event.what, Some(What::OperationFinished(done)) if done.pieces_good == 12);
@@ -237,6 +247,8 @@ fn nowhere() -> mtconnect::Options {
         signals: BTreeMap::new(),
         conditions: None,
         rules: Rules::default(),
+        access: None,
+        state_rules: StateRules::default(),
     }
 }
 
@@ -251,7 +263,7 @@ async fn a_machine_that_is_down_and_not_seen_is_told_to_be_down_again_and_again(
         shop.clock = Clock::new(now_ms, now_ms, 36_000.0);
         mtconnect::run("m".to_owned(), options, client, shop, stop)
     });
-    plant.say("m", Word::Down { reason: "crash".to_owned(), until_ms: None }).await.unwrap();
+    plant.say("m", ManualReport::Down { reason: "crash".to_owned(), until_ms: None }).await.unwrap();
     let down = |event: &&AgentEvent| matches!(event.what, Some(What::MachineDown(_)));
     plant.until("it is told three times", |events| events.iter().filter(down).count() >= 3).await;
     plant.stop().await;
@@ -276,8 +288,16 @@ async fn every_adapter_takes_a_word_while_it_has_no_line_to_its_machine() {
         identity: Identity::Anonymous,
         interval: Duration::from_millis(50),
         channel_lifetime: CHANNEL_LIFETIME,
+        allow_deprecated: false,
+        user_certificate: None,
     };
-    let options = opcua::MachineOptions { machine: None, time, signals: BTreeMap::new(), rules };
+    let options = opcua::MachineOptions {
+        machine: None,
+        time,
+        signals: BTreeMap::new(),
+        rules,
+        state_rules: StateRules::default(),
+    };
     let machines = vec![("m".to_owned(), options)];
     let plant = Plant::start(opcua_dir.path(), |shop, stop| opcua::run(server, machines, pki, shop, stop));
     shift_at(plant, "opcua").await;
@@ -289,8 +309,17 @@ async fn every_adapter_takes_a_word_while_it_has_no_line_to_its_machine() {
         tls: None,
         identity: Identity::Anonymous,
         client_id: "millpool-plant".into(),
+        keep_alive_s: KEEP_ALIVE_S,
     };
-    let options = sparkplug::MachineOptions { address: None, time, signals: BTreeMap::new(), rules };
+    let options = sparkplug::MachineOptions {
+        address: None,
+        time,
+        signals: BTreeMap::new(),
+        rules,
+        state_rules: StateRules::default(),
+        gateway: Gateway::default(),
+        selection: Selection::default(),
+    };
     let machines = vec![("m".to_owned(), options)];
     let plant = Plant::start(sparkplug_dir.path(), |shop, stop| sparkplug::run(broker, machines, shop, stop));
     shift_at(plant, "sparkplug").await;
@@ -302,7 +331,7 @@ async fn a_simulated_machine_says_that_it_heeds_nobody() {
     let plant = Plant::start(dir.path(), |shop, stop| {
         simulated::run("m".to_owned(), simulated::Options::default(), shop, stop)
     });
-    assert_eq!(plant.say("m", Word::Up).await, Err(WordError::Simulated));
+    assert_eq!(plant.say("m", ManualReport::Up).await, Err(ReportError::Simulated));
     plant.stop().await;
 }
 

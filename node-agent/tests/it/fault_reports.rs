@@ -1,10 +1,12 @@
 //! Tests of the fault reports that the session sends to the coordinator.
 
 use crate::support::{Cable, Coordinator, Durable, numbered, session};
-use millpool_node_agent::environment::Environment;
-use millpool_node_agent::fault::Fault;
-use millpool_node_agent::health::Health;
-use millpool_node_agent::outbox::{self, BYTES_MAX_LEAST, Outbox};
+use millpool_agent_core::environment::Environment;
+use millpool_agent_core::fault::Fault;
+use millpool_agent_core::health::Health;
+use millpool_agent_core::outbox;
+use millpool_agent_core::outbox::{BYTES_MAX_LEAST, Outbox};
+use millpool_messages::Message;
 use millpool_proto::v1::AgentFault;
 use std::time::Duration;
 use tempfile::TempDir;
@@ -30,7 +32,7 @@ impl Rig {
         let (mut session, health, _) = session(dir.path(), &outbox, &[cable.address]);
         // These tests count connections, so a busy computer must not cause a reconnection.
         session.options.timing.silence = Duration::from_secs(60);
-        tokio::spawn(session.run(stop.clone()));
+        tokio::spawn(session.run(None, stop.clone()));
         Self { coordinator, cable, outbox, health, _stop: stop.drop_guard(), _dir: dir }
     }
 
@@ -67,7 +69,7 @@ fn last(durable: &Durable) -> Option<&[AgentFault]> {
 }
 
 fn fault(code: &str) -> Fault {
-    Fault::new(code, "what is wrong", "what to do")
+    Fault::new(code, Message::verbatim("what is wrong"), Message::verbatim("what to do"))
 }
 
 #[tokio::test]
@@ -103,7 +105,7 @@ async fn faults_are_reported_on_connecting_on_change_and_repeatedly_while_there_
 #[tokio::test]
 async fn the_plants_own_faults_come_first_and_a_report_keeps_to_the_limits() {
     let rig = Rig::start(Coordinator::new()).await;
-    let long = Fault::new("mapping", "轴".repeat(600), "remedy");
+    let long = Fault::new("mapping", Message::verbatim("轴".repeat(600)), Message::verbatim("remedy"));
     (0..250).for_each(|number| rig.set_faults(&format!("m{number:03}"), vec![long.clone()]));
     rig.health.add_fault(fault("quarantine_unreadable"));
     let has_faults = |durable: &Durable| last(durable).is_some_and(|faults| !faults.is_empty());
@@ -113,18 +115,6 @@ async fn the_plants_own_faults_come_first_and_a_report_keeps_to_the_limits() {
     assert_eq!(faults.len(), 200);
     assert_eq!((faults[0].machine_id.as_str(), faults[0].code.as_str()), ("", "quarantine_unreadable"));
     assert_eq!((faults[1].machine_id.as_str(), &faults[1].message), ("m000", &"轴".repeat(500)));
-}
-
-#[tokio::test]
-async fn an_older_coordinator_is_asked_once_per_connection() {
-    let coordinator = Coordinator::new();
-    coordinator.manner(|manner| manner.fails_fault_reports = Some(Code::Unimplemented));
-    let rig = Rig::start(coordinator).await;
-    rig.until_reports(1).await;
-    rig.set_faults("lathe", vec![fault("no_connection")]);
-    rig.deliver_an_event().await;
-    rig.wait_out_two_repeats().await;
-    assert_eq!(rig.counts(), (1, 1));
 }
 
 #[tokio::test]

@@ -2,9 +2,10 @@
 
 use crate::support::mosquitto::{Edge, Mosquitto, options};
 use crate::support::plant::Plant;
-use millpool_node_agent::adapter::sparkplug;
-use millpool_node_agent::agent::{Adapter, Machine};
-use millpool_node_agent::config::{self, Overrides};
+use millpool_agent_mqtt as sparkplug;
+use millpool_agent_runtime::config;
+use millpool_agent_runtime::config::Overrides;
+use millpool_agent_runtime::protocols::{Adapter, Machine};
 use millpool_proto::v1::MachineState as State;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
@@ -63,18 +64,12 @@ async fn gateways_are_read_with_mqtt_5_and_3_1_1_and_their_faults_are_named() {
         ];
         let mut broker = None;
         let each = machines(&blocks.concat()).unwrap().into_iter().map(|machine| {
-            let (options, gateway) = match machine.adapter {
-                Adapter::Sparkplug(options) => (options, sparkplug::Gateway::default()),
-                Adapter::Gateway(options, gateway) => (options, gateway),
-                other => panic!("{other:?}"),
-            };
+            let Adapter::Mqtt(options) = machine.adapter else { panic!("{machine:?}") };
             broker = Some(options.broker);
-            (machine.id, (options.machine, gateway))
+            (machine.id, options.machine)
         });
         let (each, dir) = (each.collect(), tempfile::tempdir().unwrap());
-        let plant = Plant::start(dir.path(), |shop, stop| {
-            sparkplug::run_with_gateways(broker.unwrap(), each, shop, stop)
-        });
+        let plant = Plant::start(dir.path(), |shop, stop| sparkplug::run(broker.unwrap(), each, shop, stop));
         plant.until_state("kept", State::Producing).await;
         gateway.send("/gw/cnc1", br#"{"values":{"run":2}}"#.to_vec()).await;
         plant.until_state("json", State::Producing).await;
@@ -90,7 +85,7 @@ async fn gateways_are_read_with_mqtt_5_and_3_1_1_and_their_faults_are_named() {
 #[test]
 fn settings_without_effect_are_named_and_weak_channels_allow_no_remote_operation() {
     let ignored = machines(&block("m", 1883, r#"metric = "topic:a", unit = "W""#, "")).unwrap();
-    assert_eq!(config::ignored::settings(&ignored[0])[0].code, "setting_ignored");
+    assert_eq!(ignored[0].adapter.ignored_settings()[0].code, "setting_ignored");
     for weak in
         ["security_mode = \"sign\"", "security = \"none\"\nuser = \"u\"\npassword_file = \"/dev/null\""]
     {

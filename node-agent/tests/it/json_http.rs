@@ -97,7 +97,8 @@ async fn a_missing_counter_leaves_the_state_readable_and_can_be_removed() {
     agent.until_state("none", "idle").await;
     agent
         .until("wrong", "a fault", |report| {
-            report.machine_state == "idle" && report.faults.iter().any(|fault| fault.message.contains("404"))
+            report.machine_state == "idle"
+                && report.faults.iter().any(|fault| fault.message.english().contains("404"))
         })
         .await;
 }

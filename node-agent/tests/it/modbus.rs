@@ -81,8 +81,8 @@ async fn probe_shows_values_and_prints_a_block_that_guesses_no_state() {
     for (registers, shown) in
         [(vec![], "holding:1: 1"), (vec!["holding:0:u32".to_owned()], "word_order = \"little\": 123456")]
     {
-        let mut request = Request::default();
-        (request.flags.url, request.register) = (format!("modbus://127.0.0.1:{port}"), registers);
+        let request =
+            Request { url: format!("modbus://127.0.0.1:{port}"), register: registers, ..Request::default() };
         let report = probe(request).await.unwrap();
         assert!(report.contains(shown), "{report}");
         Configured::start(&[report]).await.until_unknown("machine", "unmapped_value").await;

@@ -4,15 +4,17 @@ mod conformance;
 
 use crate::support::day::{Day, SHOP, ms};
 use crate::support::plant::Plant;
-use millpool_node_agent::adapter::Time;
-use millpool_node_agent::adapter::history::Rules;
-use millpool_node_agent::adapter::manual_report::{Word, WordError};
-use millpool_node_agent::adapter::mapping::SignalFile;
-use millpool_node_agent::adapter::mtconnect::{self, Options, Signal, document, signals};
-use millpool_node_agent::clock::Clock;
-use millpool_node_agent::dispatch::Dispatch;
-use millpool_node_agent::environment::Environment;
-use millpool_node_agent::health::MachineReport;
+use millpool_agent_core::clock::Clock;
+use millpool_agent_core::dispatch::Dispatch;
+use millpool_agent_core::environment::Environment;
+use millpool_agent_core::event::Time;
+use millpool_agent_core::health::MachineReport;
+use millpool_agent_core::history::Rules;
+use millpool_agent_core::manual_report::{ManualReport, ReportError};
+use millpool_agent_core::mapping::SignalFile;
+use millpool_agent_core::state_rules::StateRules;
+use millpool_agent_mtconnect as mtconnect;
+use millpool_agent_mtconnect::{Options, Signal, document, signals};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{AgentEvent, DispatchItem, DispatchList, MachineState, OperationFinished};
 use std::collections::{BTreeMap, BTreeSet};
@@ -32,6 +34,8 @@ fn options(address: SocketAddr, device: &str) -> Options {
         signals: BTreeMap::new(),
         conditions: None,
         rules: Rules::default(),
+        access: None,
+        state_rules: StateRules::default(),
     }
 }
 
@@ -319,8 +323,8 @@ async fn a_cut_line_makes_the_state_unknown_and_leaves_a_gap_when_it_is_back() {
         .until("a state", |events| told(events).iter().any(|(_, state)| *state != MachineState::Unknown))
         .await;
     assert_eq!(
-        plant.say("m", Word::Up).await,
-        Err(WordError::NotDown),
+        plant.say("m", ManualReport::Up).await,
+        Err(ReportError::NotDown),
         "a word is heard while a stream is read"
     );
     // The server dies, with its connections.

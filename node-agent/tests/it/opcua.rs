@@ -2,17 +2,19 @@
 
 use crate::support::counterpart::{Counterpart, free_port};
 use crate::support::plant::{Plant, states};
-use millpool_node_agent::adapter::Time;
-use millpool_node_agent::adapter::history::Rules;
-use millpool_node_agent::adapter::manual_report::{Word, WordError};
-use millpool_node_agent::adapter::mapping::{SignalFile, SignalTable};
-use millpool_node_agent::adapter::opcua::jobs::{Order, Verb};
-use millpool_node_agent::adapter::opcua::pki::Pki;
-use millpool_node_agent::adapter::opcua::session::Open;
-use millpool_node_agent::adapter::opcua::space::Space;
-use millpool_node_agent::adapter::opcua::{
-    self, CHANNEL_LIFETIME, Identity, MachineOptions, Password, Security, Server, Signal, discover,
-};
+use millpool_agent_core::event::Time;
+use millpool_agent_core::history::Rules;
+use millpool_agent_core::identity::{Identity, Password};
+use millpool_agent_core::manual_report::{ManualReport, ReportError};
+use millpool_agent_core::mapping::{SignalFile, SignalTable};
+use millpool_agent_core::state_rules::StateRules;
+use millpool_agent_core::verb::Verb;
+use millpool_agent_opcua as opcua;
+use millpool_agent_opcua::jobs::Order;
+use millpool_agent_opcua::pki::Pki;
+use millpool_agent_opcua::session::Open;
+use millpool_agent_opcua::space::Space;
+use millpool_agent_opcua::{CHANNEL_LIFETIME, MachineOptions, Security, Server, Signal, discover};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{AgentEvent, DispatchItem, DispatchList, MachineState as State};
 use serde_json::json;
@@ -29,11 +31,19 @@ fn server(port: u16) -> Server {
         identity: Identity::Anonymous,
         interval: Duration::from_millis(50),
         channel_lifetime: CHANNEL_LIFETIME,
+        allow_deprecated: false,
+        user_certificate: None,
     }
 }
 
 fn machine() -> MachineOptions {
-    MachineOptions { machine: None, time: Time::Source, signals: BTreeMap::new(), rules: Rules::default() }
+    MachineOptions {
+        machine: None,
+        time: Time::Source,
+        signals: BTreeMap::new(),
+        rules: Rules::default(),
+        state_rules: StateRules::default(),
+    }
 }
 
 fn plant(dir: &Path, server: Server, machines: Vec<(&str, MachineOptions)>) -> Plant {
@@ -100,7 +110,11 @@ async fn a_machine_tool_of_the_present_generation() {
     let plant = plant(dir.path(), server(port), vec![("m", options)]);
     control.tell(json!({"do": "item", "machine": "5AX-01", "state": "NotExecuting"})).await;
     plant.until_state("m", State::Idle).await;
-    assert_eq!(plant.say("m", Word::Up).await, Err(WordError::NotDown), "a word is heard while values come");
+    assert_eq!(
+        plant.say("m", ManualReport::Up).await,
+        Err(ReportError::NotDown),
+        "a word is heard while values come"
+    );
     let report = plant.report("m");
     for words in ["item_state", "energy", "job control v2"] {
         assert!(report.capability.contains(words), "{words}: {report:?}");
@@ -335,7 +349,7 @@ async fn jobs_are_stored_started_and_followed() {
     let pki = Pki::open(&dir.path().join("opcua"), "plant").unwrap();
     let open = Open::connect(&server(port), &pki).await.unwrap();
     let mut space = Space::open(&open.session).await.unwrap();
-    let found = discover::find(&mut space, &machine()).await.unwrap();
+    let (found, _) = discover::find(&mut space, &machine()).await.unwrap();
     let jobs = found.job_control.unwrap();
     let ask = |verb: Verb, job: &'static str| jobs.ask(&open.session, verb, job);
     let order = Order {
@@ -347,8 +361,8 @@ async fn jobs_are_stored_started_and_followed() {
     };
     assert!(jobs.store(&open.session, Verb::Store, &order).await.unwrap().is_done());
     let again = jobs.store(&open.session, Verb::Store, &order).await.unwrap();
-    assert!(!again.is_done(), "{again}");
-    assert_eq!(ask(Verb::Start, "c/0").await.unwrap().to_string(), "no such job (return status 2)");
+    assert!(!again.is_done(), "{again:?}");
+    assert_eq!(ask(Verb::Start, "c/0").await.unwrap().message().english(), "no such job (return status 2)");
     assert!(!ask(Verb::Pause, "b/0").await.unwrap().is_done(), "it does not run");
     let why = ask(Verb::Abort, "b/0").await.unwrap_err().to_string();
     assert_eq!(why, "the machine has no Abort method");

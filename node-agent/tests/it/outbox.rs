@@ -1,10 +1,11 @@
 //! Outbox tests: crashes, damage and backpressure.
 
 use crate::support::PATIENCE;
-use millpool_node_agent::environment::Environment;
-use millpool_node_agent::outbox::log::{Log, LogError, SEGMENT_BYTES_MAX};
-use millpool_node_agent::outbox::record::Group;
-use millpool_node_agent::outbox::{self, BYTES_MAX_LEAST, Checkpoint, Entry, Outbox};
+use millpool_agent_core::environment::Environment;
+use millpool_agent_core::outbox;
+use millpool_agent_core::outbox::log::{Log, LogError, SEGMENT_BYTES_MAX};
+use millpool_agent_core::outbox::record::Group;
+use millpool_agent_core::outbox::{BYTES_MAX_LEAST, Checkpoint, Entry, Outbox};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{
     AgentEvent, MachineDown, MachineState, MachineUp, OperationFinished, OperationScrapped, OperationStarted,

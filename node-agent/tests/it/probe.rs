@@ -5,8 +5,9 @@ use crate::support::counterpart::{Counterpart, free_port};
 use crate::support::day::Day;
 use crate::support::mosquitto::{Edge, Mosquitto, options};
 use axum::http::{HeaderMap, StatusCode};
-use millpool_node_agent::agent::Adapter;
-use millpool_node_agent::probe::{Flags, probe};
+use millpool_agent_core::probe::Request;
+use millpool_agent_runtime::probe::probe;
+use millpool_agent_runtime::protocols::Adapter;
 
 #[tokio::test]
 async fn an_mtconnect_agent_with_a_password() {
@@ -22,25 +23,28 @@ async fn an_mtconnect_agent_with_a_password() {
         .route("/probe", guarded(include_str!("../data/mtconnect/lathe-2.5.xml")))
         .route("/lathe/current", guarded(CURRENT));
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let anonymous = Flags { url: format!("http://{}", listener.local_addr().unwrap()), ..Flags::default() };
+    let anonymous =
+        Request { url: format!("http://{}", listener.local_addr().unwrap()), ..Request::default() };
     tokio::spawn(async move { axum::serve(listener, router).await });
-    assert!(probe(&anonymous, &[]).await.unwrap_err().starts_with("access_denied"));
+    assert!(probe(anonymous.clone()).await.unwrap_err().starts_with("access_denied"));
     let password = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&password, "trial\n").unwrap();
-    let flags = Flags { user: Some("op".into()), password_file: Some(password.path().into()), ..anonymous };
-    let report = probe(&flags, &[]).await.unwrap();
+    let request =
+        Request { user: Some("op".into()), password_file: Some(password.path().into()), ..anonymous };
+    let report = probe(request).await.unwrap();
     assert!(report.contains("state: idle"), "{report}");
-    assert!(
-        matches!(&machines(&report).unwrap()[..], [only] if matches!(only.adapter, Adapter::SecuredMtconnect(..)))
-    );
+
+    let [only] = &machines(&report).unwrap()[..] else { panic!("{report}") };
+    assert!(matches!(&only.adapter, Adapter::Mtconnect(options) if options.access.is_some()));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_opc_ua_machine_tool_with_its_standard_counter() {
     let (port, dir) = (free_port(), tempfile::tempdir().unwrap());
     let _control = Counterpart::start("opcua_machine_tool.py", &["--port", &port.to_string()]).await;
-    let flags = Flags { url: format!("opc.tcp://127.0.0.1:{port}/millpool"), ..Flags::default() };
-    let report = probe(&flags, &[("p".to_owned(), dir.path().to_owned())]).await.unwrap();
+    let request = Request { url: format!("opc.tcp://127.0.0.1:{port}/millpool"), ..Request::default() };
+    let report =
+        probe(Request { folders: vec![("p".to_owned(), dir.path().to_owned())], ..request }).await.unwrap();
     assert!(report.contains("state: idle") && report.contains("part_count: 0"), "{report}");
     assert_eq!(machines(&report).unwrap()[0].id, "5ax-01");
 }
@@ -55,8 +59,9 @@ async fn a_json_gateway() {
         .publish("/hall/cnc1", payload, rumqttc::PublishOptions::at_least_once().retain(true))
         .await
         .unwrap();
-    let flags = Flags { url: format!("mqtt://127.0.0.1:{}", mosquitto.port), seconds: 3, ..Flags::default() };
-    let report = probe(&flags, &[]).await.unwrap();
+    let request =
+        Request { url: format!("mqtt://127.0.0.1:{}", mosquitto.port), seconds: 3, ..Request::default() };
+    let report = probe(request).await.unwrap();
     assert!(
         report.contains(r#"field = "state", values = { "Idle" = "idle" }"#) && report.contains("parts: 17"),
         "{report}"
@@ -106,7 +111,7 @@ async fn probe_https(
     // Kept, because the printed configuration names it.
     let (_, ca) = tempfile::NamedTempFile::new_in(env!("CARGO_TARGET_TMPDIR")).unwrap().keep().unwrap();
     std::fs::write(&ca, trusted.pem()).unwrap();
-    probe(&Flags { url, ca_file: Some(ca), ..Flags::default() }, &[]).await
+    probe(Request { url, ca_file: Some(ca), ..Request::default() }).await
 }
 
 #[tokio::test]
@@ -126,8 +131,8 @@ async fn an_mtconnect_agent_over_https_is_read_only_with_a_trusted_and_valid_cer
 #[tokio::test]
 async fn a_url_that_ends_with_the_device_gives_a_block_with_the_base_url() {
     let served = Day::own().serve(|_| {}).await;
-    let flags = Flags { url: format!("http://{}/mill/current", served.address), ..Flags::default() };
-    let report = probe(&flags, &[]).await.unwrap();
+    let request = Request { url: format!("http://{}/mill/current", served.address), ..Request::default() };
+    let report = probe(request).await.unwrap();
     let found = machines(&report).unwrap();
     let Adapter::Mtconnect(options) = &found[0].adapter else { panic!("{report}") };
     assert_eq!(

@@ -3,16 +3,22 @@
 use crate::support::mosquitto::{Mosquitto, now_ms, of_user, options, secured};
 use crate::support::plant::{Plant, states};
 use crate::support::{Cable, Coordinator, PATIENCE, counterpart::free_port};
-use millpool_node_agent::adapter::history::Rules;
-use millpool_node_agent::adapter::mapping::{SignalFile, SignalTable};
-use millpool_node_agent::adapter::sparkplug::payload::{BOOLEAN, Content, Metric, Payload, STRING};
-use millpool_node_agent::adapter::sparkplug::{self, Address, Broker, MachineOptions, Signal};
-use millpool_node_agent::adapter::{Identity, Time};
-use millpool_node_agent::clock::Clock;
-use millpool_node_agent::dispatch::Dispatch;
-use millpool_node_agent::environment::Environment;
-use millpool_node_agent::health::{Health, Over, Publishing};
-use millpool_node_agent::publish::{self, Options};
+use millpool_agent_core::clock::Clock;
+use millpool_agent_core::dispatch::Dispatch;
+use millpool_agent_core::environment::Environment;
+use millpool_agent_core::event::Time;
+use millpool_agent_core::health::{Health, Over, Publishing};
+use millpool_agent_core::history::Rules;
+use millpool_agent_core::identity::Identity;
+use millpool_agent_core::mapping::{SignalFile, SignalTable};
+use millpool_agent_core::state_rules::StateRules;
+use millpool_agent_mqtt as sparkplug;
+use millpool_agent_mqtt::broker::KEEP_ALIVE_S;
+use millpool_agent_mqtt::payload::{BOOLEAN, Content, Metric, Payload, STRING};
+use millpool_agent_mqtt::publish;
+use millpool_agent_mqtt::publish::Options;
+use millpool_agent_mqtt::{Address, Broker, MachineOptions, Signal};
+use millpool_agent_mqtt::{Gateway, Selection};
 use millpool_proto::v1::{DispatchItem, DispatchList, MachineState as State};
 use rumqttc::{AsyncClient, Event, MqttOptions, Packet, PublishOptions, QoS};
 use std::collections::BTreeMap;
@@ -42,6 +48,7 @@ fn broker(port: u16) -> Broker {
         tls: None,
         identity: Identity::Anonymous,
         client_id: "millpool-plant-publish".into(),
+        keep_alive_s: KEEP_ALIVE_S,
     }
 }
 
@@ -329,7 +336,7 @@ async fn a_plant_is_born_tells_what_changes_and_says_when_it_goes() {
     picture.take(&data);
     assert_eq!(picture.text("mill:State"), Some("held"));
     site.health.machine("mill", |report| {
-        report.work = Some(millpool_node_agent::health::Work { pieces_good: 5, expected_end_s: 7_000 });
+        report.work = Some(millpool_agent_core::health::Work { pieces_good: 5, expected_end_s: 7_000 });
     });
     picture.take(&host.until_said("DDATA mill").await);
     assert_eq!(picture.of("mill:Operation/Pieces Good"), &Some(Content::Int(5)));
@@ -542,6 +549,9 @@ async fn what_is_published_can_be_read_as_any_edge_node() {
         time: Time::Source,
         signals: [(Signal::State, SignalTable { values, ..table })].into(),
         rules: Rules::default(),
+        state_rules: StateRules::default(),
+        gateway: Gateway::default(),
+        selection: Selection::default(),
     };
     let reader = Broker { client_id: "reader".into(), ..broker(mosquitto.port) };
     let machines = vec![("copy".to_owned(), options)];
@@ -618,7 +628,7 @@ async fn the_program_publishes_its_plant() {
     assert_eq!(picture.of("mill:Dispatch/Revision"), &Some(Content::Long(7)));
     assert_eq!(picture.of(":Coordinator/Connected"), &Some(Content::Boolean(true)));
     assert_eq!(picture.text("lathe:State"), Some("idle"));
-    let client = millpool_node_agent::adapter::mtconnect::client().unwrap();
+    let client = millpool_agent_mtconnect::client().unwrap();
     let page =
         client.get(format!("http://127.0.0.1:{http}/health")).send().await.unwrap().text().await.unwrap();
     let page: serde_json::Value = serde_json::from_str(&page).unwrap();

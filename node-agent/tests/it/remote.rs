@@ -2,21 +2,27 @@
 
 use crate::support::counterpart::{Counterpart, free_port};
 use crate::support::{Cable, Coordinator, timing};
-use millpool_agent_runtime::{agent, config, protocols};
-use millpool_node_agent::adapter::history::Rules;
-use millpool_node_agent::adapter::mapping::{SignalFile, SignalTable};
-use millpool_node_agent::adapter::opcua::{self, CHANNEL_LIFETIME, Identity, Security, Server, Signal};
-use millpool_node_agent::adapter::{Time, manual};
-use millpool_node_agent::agent::{Adapter, Agent, Machine};
-use millpool_node_agent::clock::Clock;
-use millpool_node_agent::environment::Environment;
-use millpool_node_agent::health::Health;
-use millpool_node_agent::outbox::BYTES_MAX_DEFAULT;
-use millpool_node_agent::remote::consent::Rule;
-use millpool_node_agent::remote::program::{Program, Sha256};
-use millpool_node_agent::remote::quarantine::Quarantine;
-use millpool_node_agent::remote::run::Told;
-use millpool_node_agent::session::Token;
+use millpool_agent_core::clock::Clock;
+use millpool_agent_core::environment::Environment;
+use millpool_agent_core::event::Time;
+use millpool_agent_core::health::Health;
+use millpool_agent_core::history::Rules;
+use millpool_agent_core::identity::Identity;
+use millpool_agent_core::manual;
+use millpool_agent_core::mapping::{SignalFile, SignalTable};
+use millpool_agent_core::outbox::BYTES_MAX_DEFAULT;
+use millpool_agent_core::program::{Program, Sha256};
+use millpool_agent_core::state_rules::StateRules;
+use millpool_agent_opcua as opcua;
+use millpool_agent_opcua::{CHANNEL_LIFETIME, Security, Server, Signal};
+use millpool_agent_remote::consent::Rule;
+use millpool_agent_remote::quarantine::Quarantine;
+use millpool_agent_remote::run::Input;
+use millpool_agent_runtime::agent::Agent;
+use millpool_agent_runtime::protocols::{Adapter, Machine};
+use millpool_agent_runtime::session::Token;
+use millpool_agent_runtime::{agent, config};
+use millpool_messages::Message;
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{
     DispatchItem, DispatchList, RemoteAsked, RemoteCommand, RemoteOutcome, RemoteSession, RemoteVerb,
@@ -35,7 +41,7 @@ use tokio_util::sync::CancellationToken;
 struct Plant {
     coordinator: Coordinator,
     cable: Cable,
-    told: mpsc::Sender<Told>,
+    told: mpsc::Sender<Input>,
     quarantine: Quarantine,
     health: Health,
     stop: CancellationToken,
@@ -51,6 +57,7 @@ fn machine_tool(port: u16, rule: Rule) -> Machine {
         time: Time::Source,
         signals: [(Signal::Door, SignalTable { values: means.into(), ..door })].into(),
         rules: Rules::default(),
+        state_rules: StateRules::default(),
     };
     let server = Server {
         url: format!("opc.tcp://127.0.0.1:{port}/millpool"),
@@ -58,14 +65,16 @@ fn machine_tool(port: u16, rule: Rule) -> Machine {
         identity: Identity::Anonymous,
         interval: Duration::from_millis(50),
         channel_lifetime: CHANNEL_LIFETIME,
+        allow_deprecated: false,
+        user_certificate: None,
     };
-    let adapter = Adapter::Opcua(Box::new(opcua::Options { server, machine: options }));
+    let adapter = Adapter::Opcua(Box::new(opcua::Options { server, machine: options, programs_only: false }));
     Machine { id: "m".to_owned(), adapter, remote: Some(rule) }
 }
 
 fn lathe() -> Machine {
     let options = manual::Options { progress_s: 900, power: None };
-    Machine { id: "lathe".to_owned(), adapter: Adapter::Manual(options), remote: None }
+    Machine { id: "lathe".to_owned(), adapter: Adapter::Manual(Box::new(options)), remote: None }
 }
 
 fn now_s() -> i64 {
@@ -84,12 +93,7 @@ fn session(epoch: u64, machine: &str) -> RemoteSession {
 }
 
 impl Plant {
-    async fn start(
-        dir: &Path,
-        coordinator: Coordinator,
-        at: SocketAddr,
-        machines: Vec<protocols::Machine<impl Into<protocols::Adapter>>>,
-    ) -> Self {
+    async fn start(dir: &Path, coordinator: Coordinator, at: SocketAddr, machines: Vec<Machine>) -> Self {
         let items = machines.iter().map(|machine| DispatchItem {
             machine_id: machine.id.clone(),
             booking_id: "b000007".into(),
@@ -184,18 +188,23 @@ impl Plant {
         self.outcome(session.epoch, nonce).await
     }
 
-    async fn consent(&self, machine_id: &str, job: Option<&str>, within: Duration) -> Result<String, String> {
+    async fn consent(
+        &self,
+        machine_id: &str,
+        job: Option<&str>,
+        within: Duration,
+    ) -> Result<Message, Message> {
         let (answer, answered) = oneshot::channel();
         let (machine_id, job, by) = (machine_id.to_owned(), job.map(str::to_owned), "anna".to_owned());
-        self.told.send(Told::Consent { machine_id, job, within, by, answer }).await.unwrap();
+        self.told.send(Input::Consent { machine_id, job, within, by, answer }).await.unwrap();
         answered.await.unwrap()
     }
 
     /// A person lets a program out of quarantine, or throws it out.
-    async fn program(&self, machine_id: &str, program: &Program, release: bool) -> Result<String, String> {
+    async fn program(&self, machine_id: &str, program: &Program, release: bool) -> Result<Message, Message> {
         let (answer, answered) = oneshot::channel();
         let (machine_id, program, by) = (machine_id.to_owned(), program.clone(), "anna".to_owned());
-        self.told.send(Told::Program { machine_id, program, release, by, answer }).await.unwrap();
+        self.told.send(Input::Program { machine_id, program, release, by, answer }).await.unwrap();
         answered.await.unwrap()
     }
 
@@ -252,8 +261,15 @@ async fn a_job_is_stored_started_paused_and_resumed_from_afar_within_the_limits(
     let console = "this plant gives consent and releases programs only at its own console";
     assert_eq!(words(&afar), (RemoteVerdict::Refused, console));
     let hour = Duration::from_secs(3600);
-    assert!(plant.consent("lathe", None, hour).await.unwrap_err().contains("cannot be operated remotely"));
-    assert!(plant.consent("m", None, 9 * hour).await.unwrap_err().contains("expected 1 s to 8 h"));
+    assert!(
+        plant
+            .consent("lathe", None, hour)
+            .await
+            .unwrap_err()
+            .english()
+            .contains("cannot be operated remotely")
+    );
+    assert!(plant.consent("m", None, 9 * hour).await.unwrap_err().english().contains("expected 1 s to 8 h"));
     plant.consent("m", Some("b000009/0"), hour).await.unwrap();
     assert_eq!(plant.ask(&open, RemoteVerb::Start).await.verdict(), RemoteVerdict::Refused, "another's job");
     plant.consent("m", Some("b000007/0"), hour).await.unwrap();
@@ -419,7 +435,7 @@ async fn a_program_is_quarantined_released_and_started_only_while_it_is_what_it_
     );
     let own = Program::read("own.nc", &hash(first)).unwrap();
     let refused = plant.program("m", &own, true).await.unwrap_err();
-    assert!(refused.contains("is the plant's own program and is never replaced"), "{refused}");
+    assert!(refused.english().contains("is the plant's own program and is never replaced"), "{refused}");
     assert_eq!(std::fs::read_to_string(folder.path().join("own.nc")).unwrap(), "M30");
     plant.program("m", &own, false).await.unwrap();
     assert!(plant.quarantine.list().is_empty());

@@ -2,15 +2,17 @@
 
 use crate::support::day::{Day, Served, ms};
 use crate::support::plant::Plant;
-use millpool_node_agent::adapter::history::Rules;
-use millpool_node_agent::adapter::mapping::SignalFile;
-use millpool_node_agent::adapter::{Time, mtconnect};
-use millpool_node_agent::clock::Clock;
-use millpool_node_agent::health::{Health, SamplesReport};
-use millpool_node_agent::samples::ask::Part;
-use millpool_node_agent::samples::{
-    DAMAGED, FOLDER, Options, Question, Reading, Readings, Row, Samples, Signal, Tally, Value,
+use millpool_agent_core::clock::Clock;
+use millpool_agent_core::event::Time;
+use millpool_agent_core::health::{Health, SamplesReport};
+use millpool_agent_core::history::Rules;
+use millpool_agent_core::mapping::SignalFile;
+use millpool_agent_core::samples::ask::Part;
+use millpool_agent_core::samples::{
+    DAMAGED, FOLDER, Options, Question, Reading, Readings, Row, Samples, Signal, SignalSummary, Value,
 };
+use millpool_agent_core::state_rules::StateRules;
+use millpool_agent_mtconnect as mtconnect;
 use millpool_proto::v1::agent_event::What;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -47,7 +49,7 @@ impl Store {
         self.samples.settle().await;
     }
 
-    async fn ask(&self, from_ms: i64, until_ms: i64) -> (Vec<Row>, Result<Vec<Tally>, String>) {
+    async fn ask(&self, from_ms: i64, until_ms: i64) -> (Vec<Row>, Result<Vec<SignalSummary>, String>) {
         let machine = "m".to_owned();
         ask(&self.samples, Question { machine, signal: None, from_ms, until_ms, rows: true }).await
     }
@@ -64,7 +66,7 @@ impl Store {
     }
 }
 
-async fn ask(samples: &Samples, question: Question) -> (Vec<Row>, Result<Vec<Tally>, String>) {
+async fn ask(samples: &Samples, question: Question) -> (Vec<Row>, Result<Vec<SignalSummary>, String>) {
     let mut parts = match samples.ask(question).await {
         Ok(parts) => parts,
         Err(why) => return (Vec::new(), Err(why)),
@@ -407,6 +409,8 @@ async fn check_samples(day: &Day, load_item: &str, store_now_ms: fn() -> i64) {
         signals: [(mtconnect::Signal::Load, load)].into(),
         conditions: None,
         rules: Rules::default(),
+        access: None,
+        state_rules: StateRules::default(),
     };
     let client = mtconnect::client().unwrap();
     let samples = store.samples.clone();

@@ -2,7 +2,7 @@
 //! versions 1.3 and 2.5): required attributes, element order and unique ids. Value types are not checked.
 
 use crate::support::day::{Day, SHOP};
-use millpool_node_agent::adapter::mtconnect;
+use millpool_agent_mtconnect as mtconnect;
 use quick_xml::Reader;
 use quick_xml::events::Event;
 use std::collections::{BTreeMap, BTreeSet};

@@ -2,11 +2,12 @@
 
 use crate::support::counterpart::free_port;
 use crate::support::{Cable, Coordinator, Durable, PATIENCE, booking, numbered, session, timing};
-use millpool_node_agent::environment::Environment;
-use millpool_node_agent::health::{Health, Line};
-use millpool_node_agent::outbox::{self, BYTES_MAX_LEAST, Entry, Outbox};
-use millpool_node_agent::rng::Rng;
-use millpool_node_agent::session::Tls;
+use millpool_agent_core::environment::Environment;
+use millpool_agent_core::health::{Health, Line};
+use millpool_agent_core::outbox;
+use millpool_agent_core::outbox::{BYTES_MAX_LEAST, Entry, Outbox};
+use millpool_agent_core::rng::Rng;
+use millpool_agent_runtime::session::Tls;
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{AgentEvent, DispatchItem, DispatchList, MachineState, RemoteSession, StateChanged};
 use std::net::SocketAddr;
@@ -61,7 +62,7 @@ async fn events_arrive_once_and_in_order_through_cuts_and_restarts_of_either_sid
         let outbox = open(dir.path());
         let stop = CancellationToken::new();
         let (session, _, _) = session(dir.path(), &outbox, &[cable.address]);
-        let running = tokio::spawn(session.run(stop.clone()));
+        let running = tokio::spawn(session.run(None, stop.clone()));
         coordinator.manner(|manner| {
             manner.stutters = round % 3 == 0;
             manner.hangs_up_after = (round % 2 == 0).then_some(1 + round % 5);
@@ -93,7 +94,7 @@ async fn events_arrive_once_and_in_order_through_cuts_and_restarts_of_either_sid
     assert_eq!(outbox.status().borrow().last_seq, given, "seed {seed}");
     let (session, _, _) = session(dir.path(), &outbox, &[cable.address]);
     let stop = CancellationToken::new();
-    let running = tokio::spawn(session.run(stop.clone()));
+    let running = tokio::spawn(session.run(None, stop.clone()));
     outbox.status().wait_for(|status| status.acked_seq == given).await.unwrap();
     assert_complete(&coordinator, given);
     let repeated = coordinator.durable.lock().unwrap().repeated;
@@ -113,7 +114,7 @@ async fn a_followers_refusal_leads_to_the_leader() {
     let outbox = open(dir.path());
     outbox.append(numbered(0)).await.unwrap();
     let (session, health, _) = session(dir.path(), &outbox, &[follower_address]);
-    tokio::spawn(session.run(stop.clone()));
+    tokio::spawn(session.run(None, stop.clone()));
     leader
         .until("the event is applied", |durable| durable.applied.values().any(|events| events.len() == 1))
         .await;
@@ -137,7 +138,7 @@ async fn a_dead_coordinator_is_passed_over() {
     let outbox = open(dir.path());
     outbox.append(numbered(0)).await.unwrap();
     let (session, _, _) = session(dir.path(), &outbox, &[([127, 0, 0, 1], free_port()).into(), address]);
-    tokio::spawn(session.run(stop.clone()));
+    tokio::spawn(session.run(None, stop.clone()));
     coordinator.until("attached", |durable| durable.hellos.len() == 1).await;
     stop.cancel();
 }
@@ -152,7 +153,7 @@ async fn a_refusal_that_retrying_does_not_cure_is_shown_and_retried_slowly() {
     let outbox = open(dir.path());
     let (mut session, health, _) = session(dir.path(), &outbox, &[address]);
     session.options.timing.retry_slow = 10 * PATIENCE;
-    tokio::spawn(session.run(stop.clone()));
+    tokio::spawn(session.run(None, stop.clone()));
     coordinator.until("refused", |durable| !durable.wrongs.is_empty()).await;
     until_refused(&health).await;
     tokio::time::sleep(Duration::from_millis(100)).await;
@@ -179,7 +180,7 @@ async fn a_goaway_is_retried_without_the_pause_of_a_refusal() {
     let outbox = open(dir.path());
     let (mut session, _, _) = session(dir.path(), &outbox, &[address]);
     session.options.timing.retry_slow = 10 * PATIENCE;
-    tokio::spawn(session.run(stop.clone()));
+    tokio::spawn(session.run(None, stop.clone()));
     coordinator.until("failed", |durable| !durable.wrongs.is_empty()).await;
 
     coordinator.manner(|manner| manner.refuses = None);
@@ -196,7 +197,7 @@ async fn a_silent_coordinator_is_left_and_heartbeats_keep_a_line() {
     let outbox = open(dir.path());
     let (mut session, health, _) = session(dir.path(), &outbox, &[address]);
     session.options.timing.silence = 30 * timing().heartbeat;
-    tokio::spawn(session.run(stop.clone()));
+    tokio::spawn(session.run(None, stop.clone()));
     coordinator.until("heartbeats", |durable| durable.heartbeats >= 40).await;
     assert_eq!(coordinator.durable.lock().unwrap().hellos.len(), 1, "one line, kept by heartbeats");
     coordinator.manner(|manner| manner.silent = true);
@@ -217,7 +218,7 @@ async fn a_session_of_remote_operation_is_shown_while_there_is_a_line() {
     let (session, health, _) = session(dir.path(), &outbox, &[cable.address]);
     health.machine("m", |_| {});
     let mut changes = health.changes();
-    tokio::spawn(session.run(stop.clone()));
+    tokio::spawn(session.run(None, stop.clone()));
     for unplugged in [false, true] {
         cable.unplug(unplugged);
         let shown = async {
@@ -243,7 +244,7 @@ async fn a_wrong_acknowledgement_ends_the_line_and_loses_nothing() {
     });
     let outbox = open(dir.path());
     let (session, health, _) = session(dir.path(), &outbox, &[address]);
-    tokio::spawn(session.run(stop.clone()));
+    tokio::spawn(session.run(None, stop.clone()));
     for number in 0..5 {
         outbox.append(numbered(number)).await.unwrap();
         // One at a time, so that the refusal is not part of the wrong acknowledgement.
@@ -271,7 +272,7 @@ async fn a_machine_that_is_registered_late_is_known_by_its_last_state_and_since_
         outbox.append(Entry { events: vec![event], mark: None }).await.unwrap();
     }
     let (session, health, _) = session(dir.path(), &outbox, &[address]);
-    tokio::spawn(session.run(stop.clone()));
+    tokio::spawn(session.run(None, stop.clone()));
     let told =
         |least: usize| move |durable: &Durable| durable.applied.values().any(|events| events.len() >= least);
     coordinator.until("the state is told again and again", told(6)).await;
@@ -301,7 +302,7 @@ async fn a_coordinator_that_knows_more_than_the_outbox_is_not_believed() {
     let outbox_id = outbox.status().borrow().outbox_id.clone();
     coordinator.durable.lock().unwrap().applied.insert(outbox_id, vec![Default::default(); 3]);
     let (session, health, _) = session(dir.path(), &outbox, &[address]);
-    tokio::spawn(session.run(stop.clone()));
+    tokio::spawn(session.run(None, stop.clone()));
     coordinator.until("attached", |durable| !durable.hellos.is_empty()).await;
     assert_eq!(until_refused(&health).await, "OUTBOX_BEHIND");
     stop.cancel();
@@ -322,7 +323,7 @@ async fn a_coordinator_that_forgot_gets_a_new_outbox() {
     outbox.trim(600).await.unwrap();
     outbox.status().wait_for(|status| status.acked_seq == 600).await.unwrap();
     let (session, _, _) = session(dir.path(), &outbox, &[address]);
-    tokio::spawn(session.run(stop.clone()));
+    tokio::spawn(session.run(None, stop.clone()));
     let mut status = outbox.status();
     // What is in hand on the one machine, and what was not acknowledged.
     let refounded = status.wait_for(|status| status.last_seq == 2 && status.acked_seq == 2);
@@ -347,7 +348,7 @@ async fn what_was_acknowledged_is_not_sent_again_to_a_coordinator_that_forgot_al
     let stop = CancellationToken::new();
     let address = coordinator.serve(&stop).await;
     let (session, _, _) = session(dir.path(), &outbox, &[address]);
-    tokio::spawn(session.run(stop.clone()));
+    tokio::spawn(session.run(None, stop.clone()));
     let mut status = outbox.status();
     let sent = status.wait_for(|status| status.last_seq == 2 && status.acked_seq == 2);
     tokio::time::timeout(PATIENCE, sent).await.unwrap().unwrap();
@@ -370,10 +371,10 @@ async fn a_list_is_on_disk_before_it_is_said_to_be_kept() {
     coordinator.manner(|manner| manner.list = Some(list.clone()));
     let outbox = open(dir.path());
     let (session, health, _) = session(dir.path(), &outbox, &[address]);
-    tokio::spawn(session.run(stop.clone()));
+    tokio::spawn(session.run(None, stop.clone()));
     coordinator.until("kept", |durable| durable.kept == [77]).await;
     let on_disk =
-        millpool_node_agent::dispatch::Dispatch::open(dir.path(), "plant", &Environment::Machine).unwrap();
+        millpool_agent_core::dispatch::Dispatch::open(dir.path(), "plant", &Environment::Machine).unwrap();
     assert_eq!(on_disk.watch().borrow().list.as_ref(), Some(&list));
     assert_eq!(health.report().dispatch_revision, 77);
     stop.cancel();
@@ -381,25 +382,22 @@ async fn a_list_is_on_disk_before_it_is_said_to_be_kept() {
 
 #[tokio::test]
 async fn a_state_whose_refusal_was_lost_with_the_connection_is_sent_again() {
-    for hides_refusals in [false, true] {
-        let dir = tempfile::tempdir().unwrap();
-        let stop = CancellationToken::new();
-        let coordinator = Coordinator::new();
-        coordinator.manner(|manner| manner.lacks = Some("new".to_owned()));
-        coordinator.manner(|manner| manner.hangs_up_after = Some(1));
-        coordinator.manner(|manner| manner.hides_refusals = hides_refusals);
+    let dir = tempfile::tempdir().unwrap();
+    let stop = CancellationToken::new();
+    let coordinator = Coordinator::new();
+    coordinator.manner(|manner| manner.lacks = Some("new".to_owned()));
+    coordinator.manner(|manner| manner.hangs_up_after = Some(1));
 
-        let outbox = open(dir.path());
-        let what = Some(What::StateChanged(StateChanged { state: MachineState::Idle.into() }));
-        let event = AgentEvent { seq: 0, at_ms: 1, machine_id: "new".to_owned(), what };
-        outbox.append(Entry { events: vec![event.clone()], mark: None }).await.unwrap();
+    let outbox = open(dir.path());
+    let what = Some(What::StateChanged(StateChanged { state: MachineState::Idle.into() }));
+    let event = AgentEvent { seq: 0, at_ms: 1, machine_id: "new".to_owned(), what };
+    outbox.append(Entry { events: vec![event.clone()], mark: None }).await.unwrap();
 
-        let (session, _, _) = session(dir.path(), &outbox, &[coordinator.serve(&stop).await]);
-        tokio::spawn(session.run(stop.clone()));
-        coordinator.until("a second event", |durable| durable.arrivals.len() > 1).await;
-        assert_eq!(coordinator.events()[1], AgentEvent { seq: 2, ..event });
-        stop.cancel();
-    }
+    let (session, _, _) = session(dir.path(), &outbox, &[coordinator.serve(&stop).await]);
+    tokio::spawn(session.run(None, stop.clone()));
+    coordinator.until("a second event", |durable| durable.arrivals.len() > 1).await;
+    assert_eq!(coordinator.events()[1], AgentEvent { seq: 2, ..event });
+    stop.cancel();
 }
 
 #[tokio::test]
@@ -416,7 +414,7 @@ async fn a_start_whose_refusal_was_lost_with_the_connection_is_shown() {
     let stop = CancellationToken::new();
     let (session, _, _) = session(dir.path(), &outbox, &[coordinator.serve(&stop).await]);
     let health = session.health.clone();
-    tokio::spawn(session.run(stop.clone()));
+    tokio::spawn(session.run(None, stop.clone()));
 
     let mut status = outbox.status();
     tokio::time::timeout(PATIENCE, status.wait_for(|status| status.acked_seq >= 1)).await.unwrap().unwrap();
@@ -445,7 +443,7 @@ async fn a_learned_address_needs_a_trusted_certificate_with_the_right_name() {
         let ca_pem = [first_pem, misnamed_pem, learned_pem].concat().into_bytes();
         session.options.tls = Some(Tls { ca_pem, identity_pem: None, domain: domain.map(str::to_owned) });
         let stop = CancellationToken::new();
-        tokio::spawn(session.run(stop.clone()));
+        tokio::spawn(session.run(None, stop.clone()));
 
         // The addresses arrive before the first acknowledgement.
         outbox.append(numbered(0)).await.unwrap();
@@ -507,7 +505,7 @@ async fn a_list_arrives_although_it_takes_longer_than_the_timeout() {
     let outbox = open(dir.path());
     let (mut session, _, _) = session(dir.path(), &outbox, &[address]);
     session.options.timing.silence = Duration::from_secs(4);
-    tokio::spawn(session.run(stop.clone()));
+    tokio::spawn(session.run(None, stop.clone()));
 
     coordinator.until("kept", |durable| durable.kept.contains(&77)).await;
     stop.cancel();

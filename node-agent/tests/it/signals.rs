@@ -129,11 +129,10 @@ async fn unavailable_mtconnect_items_and_a_haas_counter() {
     };
     let router = axum::Router::new().route("/probe", axum::routing::get(MODEL)).fallback(streams);
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let mut request = Request::default();
-    request.flags.url = format!("http://{}", listener.local_addr().unwrap());
+    let request = Request { url: format!("http://{}", listener.local_addr().unwrap()), ..Request::default() };
     tokio::spawn(async move { axum::serve(listener, router).await });
     let rules = "inputs.run = 'run'\nrules = [{ when.run = 'ACTIVE', state = 'setup' }, { state = 'off' }]";
-    let ruled = machine("ruled", "mtconnect", &format!("url = '{}'\n{rules}", request.flags.url));
+    let ruled = machine("ruled", "mtconnect", &format!("url = '{}'\n{rules}", request.url));
     let report = probe(request).await.unwrap();
     assert!(
         report.contains("signals.part_count = \"M30Counter1\"") && report.contains("(m30): 41"),

@@ -1,8 +1,8 @@
 //! Tests of the simulated machine: determinism, and no operation starts early.
 
-use millpool_node_agent::adapter::Happened;
-use millpool_node_agent::adapter::simulated::recorded::{Recorded, State};
-use millpool_node_agent::adapter::simulated::{Machine, Memory, Options};
+use millpool_agent_core::event::MachineEvent;
+use millpool_agent_simulator::recorded::{Recorded, State};
+use millpool_agent_simulator::{Machine, Memory, Options};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{DispatchItem, MachineState};
 use proptest::prelude::*;
@@ -21,7 +21,7 @@ fn item(booking: &str, start_s: i64, setup_s: u32, run_s: u32, quantity: u32) ->
     }
 }
 
-fn words(happened: &[Happened]) -> Vec<String> {
+fn words(happened: &[MachineEvent]) -> Vec<String> {
     let each = happened.iter().map(|happened| {
         let at_s = happened.at_ms as f64 / 1000.0;
         match &happened.what {
@@ -43,7 +43,7 @@ fn words(happened: &[Happened]) -> Vec<String> {
     each.collect()
 }
 
-fn all(machine: &mut Machine, now_ms: i64) -> Vec<Happened> {
+fn all(machine: &mut Machine, now_ms: i64) -> Vec<MachineEvent> {
     let mut happened = Vec::new();
     loop {
         let more = machine.advance(now_ms);
@@ -214,7 +214,7 @@ fn what_is_drawn_is_like_what_was_recorded() {
 }
 
 /// What a history says of operations and downtime: all but the states between, and the energy that follows from them.
-fn told(happened: &[Happened]) -> Vec<String> {
+fn told(happened: &[MachineEvent]) -> Vec<String> {
     let work = happened.iter().filter(|happened| !matches!(happened.what, What::StateChanged(_)));
     let words = words(&work.cloned().collect::<Vec<_>>());
     words.iter().map(|words| words.split(" with ").next().unwrap_or_default().to_owned()).collect()
@@ -237,7 +237,7 @@ fn pauses_and_dropouts_change_nothing_but_the_energy() {
         machine.set_items(items.collect(), 0);
         all(&mut machine, i64::MAX / 2)
     };
-    let energy = |happened: &[Happened]| -> u64 {
+    let energy = |happened: &[MachineEvent]| -> u64 {
         let each = happened.iter().filter_map(|happened| match &happened.what {
             What::OperationFinished(done) => Some(done.energy_wh),
             _ => None,
@@ -249,7 +249,7 @@ fn pauses_and_dropouts_change_nothing_but_the_energy() {
         let like = history(Recorded::named(name));
         assert_eq!(told(&plain), told(&like));
         let states = |state: MachineState| {
-            let is = |happened: &&Happened| matches!(&happened.what, What::StateChanged(changed) if changed.state() == state);
+            let is = |happened: &&MachineEvent| matches!(&happened.what, What::StateChanged(changed) if changed.state() == state);
             like.iter().filter(is).count()
         };
         assert!(states(MachineState::Held) > 20 && states(MachineState::Unknown) > 20, "{name}: {like:#?}");
@@ -305,7 +305,7 @@ proptest! {
 }
 
 /// Nothing begins before its start, operations never overlap, and every item ends once.
-fn check(history: &[Happened], items: &[DispatchItem]) -> Result<(), TestCaseError> {
+fn check(history: &[MachineEvent], items: &[DispatchItem]) -> Result<(), TestCaseError> {
     let mut at_hand: Option<String> = None;
     let mut last_ms = i64::MIN;
     let mut ended = 0;

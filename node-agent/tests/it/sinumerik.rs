@@ -95,9 +95,8 @@ async fn a_late_or_missing_s7_response_is_a_fault_and_a_gap() {
 async fn probe_finds_the_opcua_preset_in_which_2_means_stopped() {
     let (port, dir) = (free_port().to_string(), tempfile::tempdir().unwrap());
     let mut control = Counterpart::start("sinumerik_server.py", &[&port]).await;
-    let mut request = Request::default();
-    request.flags.url = format!("opc.tcp://127.0.0.1:{port}");
-    request.folders = vec![("plant".to_owned(), dir.path().to_owned())];
+    let folders = vec![("plant".to_owned(), dir.path().to_owned())];
+    let request = Request { url: format!("opc.tcp://127.0.0.1:{port}"), folders, ..Request::default() };
     let report = millpool_agent_runtime::probe::probe(request).await.unwrap();
     assert!(report.contains("progStatus: 5"), "{report}");
     assert!(report.contains("SinuReadAll") && !report.contains("signals.part_count"), "{report}");

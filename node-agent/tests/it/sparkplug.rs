@@ -2,12 +2,17 @@
 
 use crate::support::mosquitto::{Edge, Mosquitto, now_ms, of_user, options, secured};
 use crate::support::plant::{Plant, states};
-use millpool_node_agent::adapter::history::Rules;
-use millpool_node_agent::adapter::manual_report::{Word, WordError};
-use millpool_node_agent::adapter::mapping::{SignalFile, SignalTable};
-use millpool_node_agent::adapter::sparkplug::payload::{Content, Metric};
-use millpool_node_agent::adapter::sparkplug::{self, Address, Broker, MachineOptions, Signal};
-use millpool_node_agent::adapter::{Identity, Time};
+use millpool_agent_core::event::Time;
+use millpool_agent_core::history::Rules;
+use millpool_agent_core::identity::Identity;
+use millpool_agent_core::manual_report::{ManualReport, ReportError};
+use millpool_agent_core::mapping::{SignalFile, SignalTable};
+use millpool_agent_core::state_rules::StateRules;
+use millpool_agent_mqtt as sparkplug;
+use millpool_agent_mqtt::broker::KEEP_ALIVE_S;
+use millpool_agent_mqtt::payload::{Content, Metric};
+use millpool_agent_mqtt::{Address, Broker, MachineOptions, Signal};
+use millpool_agent_mqtt::{Gateway, Selection};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{AgentEvent, DispatchItem, DispatchList, MachineState as State};
 use std::io::Write;
@@ -26,6 +31,7 @@ fn broker(port: u16) -> Broker {
         tls: None,
         identity: Identity::Anonymous,
         client_id: "millpool-plant".into(),
+        keep_alive_s: KEEP_ALIVE_S,
     }
 }
 
@@ -47,6 +53,9 @@ fn machine(node: &str, device: Option<&str>) -> MachineOptions {
         time: Time::Source,
         signals: [(Signal::State, table("State"))].into(),
         rules: Rules::default(),
+        state_rules: StateRules::default(),
+        gateway: Gateway::default(),
+        selection: Selection::default(),
     }
 }
 
@@ -117,7 +126,11 @@ async fn a_late_join_and_a_device_that_dies_alone() {
     edge.birth(1, &[("mill", mill()), ("lathe", born(2, 11))]).await;
     plant.until_state("m", State::Idle).await;
     plant.until_state("n", State::Producing).await;
-    assert_eq!(plant.say("n", Word::Up).await, Err(WordError::NotDown), "a word is heard while data come");
+    assert_eq!(
+        plant.say("n", ManualReport::Up).await,
+        Err(ReportError::NotDown),
+        "a word is heard while data come"
+    );
 
     let now_s = now_ms() as i64 / 1_000;
     let item = DispatchItem {

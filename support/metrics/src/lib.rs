@@ -32,9 +32,6 @@ pub enum Kind {
 /// A metric's name, kind, unit and help text (which names its labels).
 pub type Metric = (&'static str, Kind, Unit, &'static str);
 
-#[doc(hidden)]
-pub use Metric as Meter;
-
 /// Upper ends of the buckets of what is timed, seconds: from an fsync to a snapshot, each about twice the last.
 const SECONDS: [f64; 18] = [
     0.0001, 0.0002, 0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0,

@@ -5,6 +5,7 @@
 //! less often, and said to be away once.
 
 use crate::counted::{Counted, Span, attribute};
+use backon::{BackoffBuilder as _, ExponentialBackoff, ExponentialBuilder};
 use opentelemetry_proto::tonic::collector::metrics::v1::ExportMetricsServiceRequest;
 use opentelemetry_proto::tonic::collector::metrics::v1::metrics_service_client::MetricsServiceClient;
 use opentelemetry_proto::tonic::common::v1::InstrumentationScope;
@@ -128,6 +129,17 @@ pub struct Collector {
     every: Duration,
 }
 
+impl Collector {
+    /// The pauses after failed exports: the usual interval first, and then twice as long each time.
+    fn backoff(&self) -> ExponentialBackoff {
+        ExponentialBuilder::new()
+            .with_min_delay(self.every)
+            .with_max_delay(PAUSE_MAX.max(self.every))
+            .without_max_times()
+            .build()
+    }
+}
+
 /// Who tells it; instance, service and namespace together are of one process alone.
 #[derive(Clone, Debug)]
 pub struct Source {
@@ -161,8 +173,10 @@ pub(crate) struct Exporter {
     collector: Collector,
     source: Source,
     span: Span,
-    /// Exports in a row that came to nothing.
-    failures: u32,
+    /// From the start of the last export to that of the next.
+    pause: Duration,
+    /// The pauses after further failures.
+    backoff: ExponentialBackoff,
     /// What was last said of the collector.
     said: Said,
 }
@@ -180,7 +194,8 @@ impl Exporter {
     pub(crate) fn new(counted: Counted, collector: Collector, source: Source) -> Self {
         let now_ns = now_ns();
         let span = Span { since_ns: now_ns, now_ns };
-        Self { counted, collector, source, span, failures: 0, said: Said::Takes }
+        let (pause, backoff) = (collector.every, collector.backoff());
+        Self { counted, collector, source, span, pause, backoff, said: Said::Takes }
     }
 
     /// Exports until `stop`, and once more then. An export that `stop` finds under way is given up: the last tells it all.
@@ -193,7 +208,7 @@ impl Exporter {
             let next = Instant::now();
             let exported_and_paused = async {
                 self.export(&mut client).await;
-                tokio::time::sleep_until(next + self.pause()).await;
+                tokio::time::sleep_until(next + self.pause).await;
             };
             tokio::select! {
                 () = exported_and_paused => {}
@@ -210,13 +225,6 @@ impl Exporter {
         MetricsServiceClient::new(self.collector.endpoint.connect_lazy())
     }
 
-    /// From the begin of an export to that of the next: twice as long after each that fails, but for the first.
-    fn pause(&self) -> Duration {
-        let every = self.collector.every;
-        let doubled = every.saturating_mul(1 << self.failures.saturating_sub(1).min(16));
-        doubled.min(PAUSE_MAX.max(every))
-    }
-
     async fn export(&mut self, client: &mut MetricsServiceClient<Channel>) {
         // A clock that was set back does not take the counters back with it.
         self.span.now_ns = self.span.now_ns.max(now_ns());
@@ -225,11 +233,15 @@ impl Exporter {
             Ok(Some(why)) => (Said::TakesSome, why),
             Err(why) => (Said::Away, why),
         };
-        self.failures = if said == Said::Away { self.failures.saturating_add(1) } else { 0 };
+
         if said == Said::Away {
+            self.pause = self.backoff.next().unwrap_or(self.pause);
             // A connection that is no more can look whole for a quarter of an hour.
             *client = self.client();
+        } else {
+            (self.pause, self.backoff) = (self.collector.every, self.collector.backoff());
         }
+
         let collector = self.collector.endpoint.uri();
         match (self.said == said, said) {
             (true, _) => {}

@@ -4,14 +4,12 @@ use rustls::crypto::CryptoProvider;
 use workspace_hack as _;
 
 /// The cipher suites and key exchanges, from `ring`.
-#[doc(hidden)]
 #[expect(deprecated, reason = "ring has no post-quantum key exchange; see Dependencies in ARCHITECTURE.md")]
 pub fn provider() -> CryptoProvider {
     rustls::crypto::ring::default_provider()
 }
 
 /// Makes [`provider`] the process's default, unless it has one. `reqwest` needs a default to build a client.
-#[doc(hidden)]
 pub fn install_provider() {
     let _ = provider().install_default();
 }

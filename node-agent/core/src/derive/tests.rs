@@ -163,7 +163,7 @@ impl Machine {
     /// After a long rest: the request for a count, or else the last report.
     fn outcome(self) -> String {
         let machine = self.be(Idle, 3_600);
-        let request = machine.history.operation_fault().map(|fault| fault.message);
+        let request = machine.history.operation_fault().map(|fault| fault.message.to_string());
         request.or(machine.report().pop()).unwrap_or_default()
     }
 
@@ -397,7 +397,9 @@ fn a_piece_in_progress_counts_after_an_upgrade() {
 fn a_standing_alarm_is_disregarded_once_a_piece_is_made_under_it() {
     let machine = Machine::with_counter(10).alarms(&["link"]).be(Idle, 600).pieces(10).be(Idle, 3_600);
     assert_eq!(machine.report(), ["300 down", "880 up", "600 started", "3580 10 Measured"]);
-    assert!(machine.history.alarm_fault().unwrap().message.contains("although link reports a fault"));
+    assert!(
+        machine.history.alarm_fault().unwrap().message.english().contains("although link reports a fault")
+    );
 
     let broken = machine.alarms(&["link", "servo"]).be(Idle, 300);
     assert_eq!(broken.report().last().unwrap(), "7500 down");
@@ -465,7 +467,14 @@ fn a_timestamp_is_believed_back_to_when_the_machine_was_last_seen() {
     assert_eq!(history.timestamp_fault(now_ms), None);
 
     assert_eq!(history.time_of_change("run", Time::Source, Some(seen_ms - 61_000), now_ms), None);
-    assert!(history.timestamp_fault(now_ms).unwrap().message.starts_with("run changed with a timestamp"));
+    assert!(
+        history
+            .timestamp_fault(now_ms)
+            .unwrap()
+            .message
+            .english()
+            .starts_with("run changed with a timestamp")
+    );
     assert_eq!(history.timestamp_fault(now_ms + 3_600_000), None);
 }
 

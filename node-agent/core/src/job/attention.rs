@@ -30,7 +30,7 @@ impl Running {
     }
 
     fn withdrawn(&self) -> Fault {
-        Fault::typed(
+        Fault::new(
             "operation_withdrawn",
             msg!(
                 "agent-withdrawn",
@@ -118,6 +118,6 @@ impl Running {
             "count the good pieces, make any that are missing, and report the total with \
              `console finish --good`"
         );
-        Fault::typed("count_needed", message, remedy)
+        Fault::new("count_needed", message, remedy)
     }
 }

@@ -13,12 +13,9 @@ use millpool_proto::v1::{MachineState, OperationScrapped};
 /// Maximum items named in an error.
 const NAMED_MAX: usize = 8;
 
-// The name in release 20c6791.
-pub use ManualFinish as DoneByHand;
-
 /// The details of a manual finish.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct ManualFinish {
+pub(crate) struct ManualFinish {
     /// Good pieces; by default all that are not scrapped.
     pub good: Option<u32>,
     /// Pieces scrapped.
@@ -31,7 +28,7 @@ pub struct ManualFinish {
 
 impl JobTracker {
     /// Starts an operation, or only its setup. One that the coordinator knows as started is resumed without a second event.
-    pub fn start_by_hand(
+    pub(crate) fn start_by_hand(
         &mut self,
         now_ms: i64,
         named: Option<&Named>,
@@ -98,7 +95,7 @@ impl JobTracker {
     }
 
     /// Refuses a report that names another operation than the current one.
-    pub fn must_be_at_hand(&self, named: Option<&Named>) -> Result<(), ReportError> {
+    pub(crate) fn must_be_at_hand(&self, named: Option<&Named>) -> Result<(), ReportError> {
         let item = &self.running.as_ref().ok_or_else(|| self.no_operation_error(named))?.item;
         match named {
             Some(named) if !named.means(&item.booking_id, item.operation) => {
@@ -119,7 +116,7 @@ impl JobTracker {
     }
 
     /// Records the good pieces and the expected end of the current operation.
-    pub fn count_by_hand(
+    pub(crate) fn count_by_hand(
         &mut self,
         now_ms: i64,
         good: u32,
@@ -142,7 +139,7 @@ impl JobTracker {
     }
 
     /// Finishes the current operation with the reported pieces and energy.
-    pub fn finish_by_hand(
+    pub(crate) fn finish_by_hand(
         &mut self,
         now_ms: i64,
         done: &ManualFinish,
@@ -187,7 +184,7 @@ impl JobTracker {
     }
 
     /// All pieces of an operation are lost: of the current one, or of one that is named and was done here lately.
-    pub fn scrap_by_hand(
+    pub(crate) fn scrap_by_hand(
         &mut self,
         now_ms: i64,
         named: Option<&Named>,

@@ -32,7 +32,7 @@ pub(super) struct Leap {
 
 impl JobTracker {
     /// The last implausible count, for a day.
-    pub fn count_fault(&self) -> Option<Fault> {
+    pub(crate) fn count_fault(&self) -> Option<Fault> {
         let Leap { job_id, from, to, elapsed_s, .. } =
             self.leap.as_ref().filter(|leap| self.at_ms - leap.at_ms < SHOWN_MS)?;
         Some(Fault::new(
@@ -45,14 +45,12 @@ impl JobTracker {
                 to,
                 elapsed_s = *elapsed_s,
                 job_id = crate::text::job(job_id)
-            )
-            .into_sentence(),
+            ),
             msg!(
                 "agent-count-leap-remedy",
                 "count the pieces and report them with `console count` or `console finish \
                  --good`; if it recurs, check signals.part_count and its scale"
-            )
-            .into_sentence(),
+            ),
         ))
     }
 

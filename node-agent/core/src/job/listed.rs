@@ -45,7 +45,7 @@ impl Standing {
     }
 
     /// Whether its job has the machine, or may take it at any moment.
-    pub fn occupies(self) -> bool {
+    pub(crate) fn occupies(self) -> bool {
         self.is_at_work() || self == Self::Due
     }
 
@@ -58,7 +58,7 @@ impl Standing {
 impl JobTracker {
     /// Replaces the machine's job list. Later activity may belong to these jobs; [`JobTracker::follow_jobs`] applies their
     /// changes.
-    pub fn set_jobs(&mut self, jobs: &[Listed]) {
+    pub(crate) fn set_jobs(&mut self, jobs: &[Listed]) {
         let was = |id: &str, standing| self.listed.iter().any(|job| job.id == id && job.standing == standing);
         // A job that ends from running is finished; one that ends from a pause was stopped.
         let stopped = jobs.iter().filter(|job| match job.standing {
@@ -90,7 +90,7 @@ impl JobTracker {
     }
 
     /// Starts and finishes items according to their jobs.
-    pub fn follow_jobs(&mut self, at_ms: i64, options: &Options) -> Vec<MachineEvent> {
+    pub(crate) fn follow_jobs(&mut self, at_ms: i64, options: &Options) -> Vec<MachineEvent> {
         let mut events = self.record(at_ms, Observation::Time, options);
         let at_ms = self.at_ms;
         for job in self.listed.clone() {

@@ -16,10 +16,12 @@ pub fn retry<T>(attempt: impl FnMut() -> io::Result<T>) -> io::Result<T> {
     retry_on(CODES, std::thread::sleep, attempt)
 }
 
+/// Renames a file, and waits if it is busy.
 pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
     retry(|| std::fs::rename(from, to))
 }
 
+/// Removes a file, and waits if it is busy.
 pub fn remove_file(path: &Path) -> io::Result<()> {
     retry(|| std::fs::remove_file(path))
 }

@@ -10,23 +10,18 @@ use std::path::Path;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 /// The configuration that the service reads.
-#[doc(hidden)]
 pub const SERVICE_CONFIG: &str = "/etc/millpool/agent.toml";
 /// The service's data folder.
-#[doc(hidden)]
 pub const SERVICE_DATA: &str = "/var/lib/millpool-agent";
 /// How a user gets the rights to both.
-#[doc(hidden)]
 pub const ELEVATION: &str = "use sudo";
 
 /// Creates a folder for the agent's files, with its parents. The umask limits access to it.
-#[doc(hidden)]
 pub fn create_folder(path: &Path) -> io::Result<()> {
     std::fs::create_dir_all(path)
 }
 
 /// Whether a file of this name would be a device in any folder.
-#[doc(hidden)]
 pub fn is_device_name(_name: &str) -> bool {
     false
 }
@@ -74,7 +69,6 @@ pub(crate) fn allocated_bytes(metadata: &Metadata) -> u64 {
 }
 
 /// Replaces the local socket at `path`. Its owner and group may connect.
-#[doc(hidden)]
 pub fn listen(path: &Path) -> io::Result<LocalListener> {
     match unlisten(path) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
@@ -85,13 +79,11 @@ pub fn listen(path: &Path) -> io::Result<LocalListener> {
 }
 
 /// Removes a local socket.
-#[doc(hidden)]
 pub fn unlisten(path: &Path) -> io::Result<()> {
     std::fs::remove_file(path)
 }
 
 /// Returns a client's user id. The socket's permissions have already admitted it.
-#[doc(hidden)]
 pub async fn admit(stream: &mut LocalStream) -> io::Result<Option<u32>> {
     peer_user(stream).map(Some)
 }

@@ -2,12 +2,9 @@
 
 mod access;
 mod local;
-#[doc(hidden)]
 pub mod service;
 
-#[doc(hidden)]
 pub use access::{ELEVATION, SERVICE_CONFIG, SERVICE_DATA, create_folder, create_owned, set_mode};
-#[doc(hidden)]
 pub use local::{BlockingLocalStream, LocalListener, LocalStream, admit, listen, unlisten};
 
 use std::fs::{File, Metadata};
@@ -37,7 +34,6 @@ pub fn sync(path: &Path) -> io::Result<()> {
 }
 
 /// Whether a file of this name would be a device in any folder, such as the serial port to a machine.
-#[doc(hidden)]
 pub fn is_device_name(name: &str) -> bool {
     let stem = name.split('.').next().unwrap_or(name).to_ascii_uppercase();
     match stem.strip_suffix(|last: char| last.is_ascii_digit()) {

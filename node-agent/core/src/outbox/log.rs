@@ -265,7 +265,7 @@ impl Log {
 
     /// Like [`Log::read`], but flags outages that have ended. The end may be sent much later, and the coordinator would move
     /// work meanwhile.
-    pub fn read_to_send(&self, from_seq: u64, max: usize) -> Result<Vec<AgentEvent>, LogError> {
+    pub(crate) fn read_to_send(&self, from_seq: u64, max: usize) -> Result<Vec<AgentEvent>, LogError> {
         let mut events = self.read(from_seq, max)?;
         self.standing.note_returns(&mut events);
         Ok(events)
@@ -283,11 +283,6 @@ impl Log {
             return Ok(());
         }
         self.commit(vec![Entry { events, mark: None }])
-    }
-
-    #[doc(hidden)]
-    pub fn tell_again(&mut self) -> Result<(), LogError> {
-        self.resend_standing()
     }
 
     /// Acknowledges events up to `seq`. Segments are deleted first, because the disk may be full. The acknowledgement is

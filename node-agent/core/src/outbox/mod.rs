@@ -14,8 +14,6 @@ pub mod record;
 mod standing;
 
 pub use log::LogError;
-#[doc(hidden)]
-pub use record::Mark;
 pub use record::{Checkpoint, Entry};
 
 use crate::environment::Environment;
@@ -155,11 +153,6 @@ impl Outbox {
     /// registered by now.
     pub async fn resend_standing(&self) -> Result<(), OutboxError> {
         self.ask(Request::TellAgain).await
-    }
-
-    #[doc(hidden)]
-    pub async fn tell_again(&self) -> Result<(), OutboxError> {
-        self.resend_standing().await
     }
 
     /// Starts a new outbox with the unacknowledged events renumbered from 1, for a coordinator that has lost this one.

@@ -11,9 +11,9 @@ use prost::Message;
 /// Version of the format, in every segment's header.
 pub const FORMAT: u32 = 1;
 /// Bytes before a frame's payload.
-pub const FRAME_HEAD_BYTES: usize = 12;
+pub(crate) const FRAME_HEAD_BYTES: usize = 12;
 /// Largest payload of a frame.
-pub const FRAME_BYTES_MAX: usize = 4 << 20;
+pub(crate) const FRAME_BYTES_MAX: usize = 4 << 20;
 
 const MAGIC: [u8; 4] = *b"MPO1";
 
@@ -132,7 +132,7 @@ pub fn decode(segment: &[u8], offset: usize) -> Frame {
 
 /// Whether an intact frame follows `offset`. Only the last frame can be torn, so a broken frame before an intact one is
 /// corruption.
-pub fn whole_frame_after(segment: &[u8], offset: usize) -> bool {
+pub(crate) fn whole_frame_after(segment: &[u8], offset: usize) -> bool {
     let mut at = offset + 1;
     while let Some(found) = segment.get(at..).and_then(|rest| find(rest, &MAGIC)) {
         if matches!(decode(segment, at + found), Frame::Whole(..)) {
@@ -150,9 +150,3 @@ fn find(haystack: &[u8], needle: &[u8; 4]) -> Option<usize> {
 fn checksum(length: &[u8], payload: &[u8]) -> u32 {
     crc32c::crc32c_append(crc32c::crc32c(length), payload)
 }
-
-#[doc(hidden)]
-pub use SegmentHeader as Founding;
-
-#[doc(hidden)]
-pub use Checkpoint as Mark;

@@ -19,7 +19,7 @@ enum Kind {
 
 /// The events that describe the current status.
 #[derive(Debug, Default)]
-pub struct CurrentStatus {
+pub(crate) struct CurrentStatus {
     of_machines: BTreeMap<(String, Kind), AgentEvent>,
     /// The number of each machine's last `MachineUp` event.
     returns: BTreeMap<String, u64>,
@@ -53,7 +53,7 @@ impl CurrentStatus {
     }
 
     /// The current events up to `seq`, in order.
-    pub fn up_to(&self, seq: u64) -> Vec<AgentEvent> {
+    pub(crate) fn up_to(&self, seq: u64) -> Vec<AgentEvent> {
         let all = self.of_machines.values().chain(&self.finished);
         let mut events: Vec<_> = all.filter(|event| event.seq <= seq).cloned().collect();
         events.sort_by_key(|event| event.seq);
@@ -61,7 +61,7 @@ impl CurrentStatus {
     }
 
     /// Flags each outage that a later event has ended.
-    pub fn note_returns(&self, events: &mut [AgentEvent]) {
+    pub(crate) fn note_returns(&self, events: &mut [AgentEvent]) {
         for event in events {
             if let Some(What::MachineDown(down)) = &mut event.what {
                 down.is_over = self.returns.get(&event.machine_id).is_some_and(|seq| *seq > event.seq);
@@ -77,7 +77,7 @@ impl CurrentStatus {
     }
 
     /// The states that were refused since the last call, without those that another one has followed.
-    pub fn take_refused(&mut self) -> Vec<AgentEvent> {
+    pub(crate) fn take_refused(&mut self) -> Vec<AgentEvent> {
         let refused = std::mem::take(&mut self.refused);
         let state = |(machine, seq): (String, u64)| {
             let last = self.of_machines.get(&(machine, Kind::State));

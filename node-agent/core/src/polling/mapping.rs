@@ -14,12 +14,19 @@ pub(super) const SIGNALS: [&str; 6] = ["state", "program", "part_count", "load",
 
 /// The shared part of a protocol's table.
 pub struct Settings {
+    /// What is read.
     pub sources: Sources,
+    /// How long an input still counts as on after it goes off, ms.
     pub hold_ms: u32,
+    /// The period of the lamps if they can blink, ms.
     pub blink_ms: Option<u64>,
+    /// The time between polls, ms.
     pub interval_ms: u64,
+    /// How long a response may take, ms.
     pub timeout_ms: u64,
+    /// The count at which the part counter returns to zero.
     pub count_wraps_at: Option<u32>,
+    /// Settings for event derivation.
     pub rules: Rules,
 }
 
@@ -34,12 +41,14 @@ pub struct Mapping {
     pub(super) interval: Duration,
     /// The period of the lamps, if they can blink.
     pub blink: Option<Duration>,
+    /// How long a response may take.
     pub timeout: Duration,
     /// What identifies the counters beside their sources. Readings from before a change are not compared with later ones.
     pub counter_identity: Vec<u8>,
 }
 
 impl Mapping {
+    /// Validates the settings of the table whose path is `field`.
     pub fn configure(field: &str, own: &Settings, problems: &mut Problems) -> Option<Self> {
         let Sources { signals, inputs, rules } = &own.sources;
         let tables = settings::signals(field, signals, &SIGNALS.map(|name| (name, name)), problems);

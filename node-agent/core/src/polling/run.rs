@@ -149,7 +149,7 @@ impl<D: Device> Machine<D> {
             self.due = Instant::now() + Duration::from_secs((self.failures - 1).clamp(1, RETRY_MAX_S).into());
             self.monitor.watch.mapping.state_rules.forget();
             self.sampling = self.monitor.watch.mapping.blink.map(Sampling::new);
-            self.monitor.lose(&fault.message, context).await?;
+            self.monitor.lose(fault.message.english(), context).await?;
             self.monitor.show_fault(fault, context);
         }
         Ok(())

@@ -38,7 +38,7 @@ impl Sampling {
     }
 
     /// Judges a sample that was taken `now`.
-    pub fn judge(&mut self, now: Instant) -> Verdict {
+    pub(crate) fn judge(&mut self, now: Instant) -> Verdict {
         let Some(last) = self.last.replace(now) else { return Verdict::First };
         let (interval, limit) = (now - last, self.blink * INTERVAL_MAX_PERCENT / 100);
         let window = self.blink + limit;
@@ -61,7 +61,7 @@ impl Sampling {
 
 fn too_slow(interval: Duration, limit: Duration) -> Fault {
     let [cycle_ms, limit_ms] = [interval, limit].map(|time| time.as_millis() as u64);
-    Fault::typed(
+    Fault::new(
         "polling_too_slow",
         msg!(
             "agent-slow-poll",

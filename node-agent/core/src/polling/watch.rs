@@ -25,6 +25,7 @@ struct Checkpoint {
     history: History,
 }
 
+/// Checks that a polled machine can resume from a checkpoint.
 pub fn check_checkpoint(checkpoint: &[u8]) -> Result<(), Unreadable> {
     versioned::from_json::<Checkpoint>(checkpoint).map(drop)
 }
@@ -51,6 +52,7 @@ impl Sample {
     }
 }
 
+/// One polled machine's history.
 pub struct Watch {
     pub(super) mapping: Mapping,
     /// Set while the lamps are read too rarely to give a state.

@@ -14,26 +14,54 @@ pub(crate) struct Line {
 /// The content of one line.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Entry {
-    /// The first line: the format's version, and the agent's.
-    Recording { version: u32, agent: String },
+    /// The first line.
+    Recording {
+        /// The format's version.
+        version: u32,
+        /// The agent's version.
+        agent: String,
+    },
     /// What the probe found, or why it failed.
     Probe(String),
     /// The machine's settings. Replay starts here.
     Machine(toml::Table),
     /// A reply before decoding, for a person to examine.
-    Reply { request: String, body: Body },
+    Reply {
+        /// What was asked.
+        request: String,
+        /// What came back.
+        body: Body,
+    },
     /// The raw values of one poll, by setting.
-    Poll { values: BTreeMap<String, Option<String>>, faults: Vec<Fault>, too_slow: Option<Fault> },
+    Poll {
+        /// `None` for a value that is unreadable.
+        values: BTreeMap<String, Option<String>>,
+        /// Why values are unreadable.
+        faults: Vec<Fault>,
+        /// Set while the lamps are read too rarely to give a state.
+        too_slow: Option<Fault>,
+    },
     /// An MTConnect device model.
     Devices(String),
     /// An MTConnect document with all current values.
     Current(String),
-    /// An MTConnect document with changes. A new one was not queued behind others.
-    Streamed { text: String, is_new: bool },
+    /// An MTConnect document with changes.
+    Streamed {
+        /// The document.
+        text: String,
+        /// It was not queued behind others.
+        is_new: bool,
+    },
     /// An MQTT message.
-    Message { topic: String, body: Body, retained: bool },
+    Message {
+        /// Its topic.
+        topic: String,
+        /// Its payload.
+        body: Body,
+        /// The broker had retained it.
+        retained: bool,
+    },
     /// Values in a protocol's own types.
     Decoded(serde_json::Value),
     /// A connection was opened.
@@ -47,10 +75,12 @@ pub enum Entry {
 }
 
 impl Entry {
+    /// A reply to this request.
     pub fn reply(request: impl std::fmt::Display, body: &[u8]) -> Self {
         Self::Reply { request: request.to_string(), body: Body::new(body) }
     }
 
+    /// Values in a protocol's own types.
     pub fn decoded(values: &impl Serialize) -> Self {
         Self::Decoded(serde_json::to_value(values).unwrap_or_default())
     }
@@ -59,13 +89,15 @@ impl Entry {
 /// Received bytes, as text where they are text.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(untagged)]
-#[non_exhaustive]
 pub enum Body {
+    /// UTF-8 text.
     Text(String),
+    /// Anything else.
     Binary(Vec<u8>),
 }
 
 impl Body {
+    /// Text if the bytes are UTF-8 without a NUL, and binary otherwise.
     pub fn new(bytes: &[u8]) -> Self {
         match std::str::from_utf8(bytes) {
             Ok(text) if !text.contains('\0') => Self::Text(text.to_owned()),
@@ -73,6 +105,7 @@ impl Body {
         }
     }
 
+    /// The bytes as they were received.
     pub fn into_bytes(self) -> Vec<u8> {
         match self {
             Self::Text(text) => text.into_bytes(),

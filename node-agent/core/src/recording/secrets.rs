@@ -37,7 +37,7 @@ impl Secrets {
     }
 
     /// The line as JSON, without secrets.
-    pub fn masked(&self, mut line: Line) -> serde_json::Result<Json> {
+    pub(crate) fn masked(&self, mut line: Line) -> serde_json::Result<Json> {
         if let Entry::Reply { body: Body::Binary(bytes), .. }
         | Entry::Message { body: Body::Binary(bytes), .. } = &mut line.entry
         {

@@ -51,9 +51,6 @@ pub struct Row {
     pub quality: Option<Quality>,
 }
 
-// The name in release 20c6791.
-pub use SignalSummary as Tally;
-
 /// A signal's summary.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SignalSummary {

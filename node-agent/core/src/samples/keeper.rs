@@ -62,7 +62,7 @@ pub fn dropped(plant_id: &str, why: &'static str, samples: u64) {
 }
 
 /// The writer thread's state.
-pub struct StoreWriter {
+pub(crate) struct StoreWriter {
     dir: PathBuf,
     plant_id: String,
     options: Options,

@@ -23,7 +23,7 @@ pub mod reading;
 pub mod run;
 mod store;
 
-pub use ask::{Question, Row, SignalSummary, Tally};
+pub use ask::{Question, Row, SignalSummary};
 pub use reading::{Quality, Reading, Readings, Signal, Unit, Value};
 
 use crate::clock::Clock;

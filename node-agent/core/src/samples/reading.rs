@@ -15,9 +15,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// Minimum interval of downsampled signals, ms.
-pub const EVERY_MS: i64 = 1_000;
+pub(crate) const EVERY_MS: i64 = 1_000;
 /// An unchanged value is kept again after this long, ms.
-pub const REPEAT_MS: i64 = 600_000;
+pub(crate) const REPEAT_MS: i64 = 600_000;
 /// A step back in time beyond which a value is kept at once, ms. Otherwise nothing would be kept until a corrected clock
 /// caught up. Smaller steps are late values.
 const BACK_MAX_MS: i64 = 60_000;
@@ -145,7 +145,7 @@ mod by_name {
     use super::{MachineState, state_name, state_named};
     use serde::{Deserialize as _, Deserializer, Serializer};
 
-    pub fn serialize<S: Serializer>(state: &MachineState, to: S) -> Result<S::Ok, S::Error> {
+    pub(crate) fn serialize<S: Serializer>(state: &MachineState, to: S) -> Result<S::Ok, S::Error> {
         to.serialize_str(state_name(*state))
     }
 
@@ -293,7 +293,7 @@ impl Readings {
     }
 
     /// How many there was no room for, since this was asked last.
-    pub fn take_missed(&mut self) -> u64 {
+    pub(crate) fn take_missed(&mut self) -> u64 {
         std::mem::take(&mut self.missed)
     }
 

@@ -11,7 +11,7 @@ use millpool_proto::v1::MachineState;
 /// The format of values that this version writes, and the only one that it reads.
 const FORMAT: u8 = 1;
 /// From a run's first sample to its last are at most so many ms.
-pub const SPAN_MAX_MS: i64 = 60_000;
+pub(crate) const SPAN_MAX_MS: i64 = 60_000;
 /// Samples in a run.
 const SAMPLES_MAX: usize = 1_024;
 /// Milliseconds in a day. Days are UTC, and no run lies in two.
@@ -44,7 +44,7 @@ pub struct Run {
 }
 
 /// The day of a time, in days since the Unix epoch.
-pub fn day_of(at_ms: i64) -> i64 {
+pub(crate) fn day_of(at_ms: i64) -> i64 {
     at_ms.div_euclid(DAY_MS)
 }
 
@@ -70,7 +70,7 @@ pub fn begins_ms(key: &[u8]) -> Result<i64, Unreadable> {
 
 impl Run {
     /// Whether a sample belongs to this run, too.
-    pub fn takes(&self, at_ms: i64, unit: Unit, quality: Option<Quality>) -> bool {
+    pub(crate) fn takes(&self, at_ms: i64, unit: Unit, quality: Option<Quality>) -> bool {
         let first_ms = self.samples.first().map_or(at_ms, |(first_ms, _)| *first_ms);
         (unit, quality) == (self.unit, self.quality)
             && self.samples.len() < SAMPLES_MAX

@@ -73,7 +73,7 @@ impl From<Unreadable> for SampleStoreError {
 }
 
 /// The store, open.
-pub struct SampleStore {
+pub(crate) struct SampleStore {
     db: Database,
     days: Days,
     /// Days that are dropped and may still be read: their folders, and what they take, bytes.
@@ -146,7 +146,7 @@ impl SampleStore {
     }
 
     /// Drops a day.
-    pub fn drop_day(&mut self, day: i64) -> Result<(), SampleStoreError> {
+    pub(crate) fn drop_day(&mut self, day: i64) -> Result<(), SampleStoreError> {
         guarded(|| {
             let mut days = (*self.days.0).clone();
             if let Some(keyspace) = days.remove(&day) {
@@ -167,7 +167,7 @@ impl SampleStore {
 
     /// The space available if `free_bytes_min` stays free. Deleted days count as free, because deleting others would not
     /// free space sooner.
-    pub fn room_bytes(&mut self, free_bytes_min: u64) -> io::Result<u64> {
+    pub(crate) fn room_bytes(&mut self, free_bytes_min: u64) -> io::Result<u64> {
         let free = os::free_bytes(&self.folder)?.saturating_add(self.dropped_bytes());
         Ok(self.bytes()?.saturating_add(free).saturating_sub(free_bytes_min))
     }

@@ -180,7 +180,7 @@ async fn a_late_response_is_never_taken_for_another() {
 #[tokio::test(start_paused = true)]
 async fn a_device_gets_the_pause_that_it_needs() {
     let bus = Bus { recovery_ms: 40, ..BUS };
-    assert!(bus.observe(PLC, 1, 1).await.1.faults[0].remedy.contains("pause_ms"));
+    assert!(bus.observe(PLC, 1, 1).await.1.faults[0].remedy.english().contains("pause_ms"));
     assert_eq!(bus.observe(&format!("{PLC}\npause_ms = 50"), 1, 1).await.0, "idle");
 }
 
@@ -192,7 +192,7 @@ async fn a_signal_on_another_unit_has_its_own_order_and_fails_alone() {
     assert_eq!(BUS.observe(&settings, 1, 1).await.1.program, Some(0x2_0001.to_string()));
     let (states, report) = Bus { units: 1, ..BUS }.observe(&settings, 1, 5).await;
     assert_eq!(
-        (states.as_str(), report.faults[0].message.as_str()),
+        (states.as_str(), report.faults[0].message.english()),
         ("idle", "Modbus unit 2 does not respond")
     );
 }
@@ -209,5 +209,5 @@ async fn a_busy_device_is_forgiven_once() {
     let twice = |number| [(21, 5), (42, 6)].into_iter().find(|(at, _)| *at == number).map(|(_, code)| code);
     assert_eq!(Bus { exception: twice, ..BUS }.observe(PLC, 1, 1).await.0, "idle");
     let (states, report) = Bus { exception: |_| Some(6), ..BUS }.observe(PLC, 1, 1).await;
-    assert_eq!((states.as_str(), report.faults[0].message.as_str()), ("unknown", "Modbus unit 1 is busy"));
+    assert_eq!((states.as_str(), report.faults[0].message.english()), ("unknown", "Modbus unit 1 is busy"));
 }

@@ -77,7 +77,7 @@ impl Edge {
     }
 
     /// Schedules a rebirth.
-    pub fn bear_again(&mut self) {
+    pub(crate) fn bear_again(&mut self) {
         self.plant = None;
         self.devices.iter_mut().for_each(|device| device.published = None);
     }

@@ -17,7 +17,7 @@ use std::sync::LazyLock;
 pub const ITEMS_SHOWN: usize = 8;
 
 /// Changeovers of a machine's list that are published.
-pub const CHANGEOVERS_SHOWN: usize = 2;
+pub(crate) const CHANGEOVERS_SHOWN: usize = 2;
 
 /// A metric's name and data type.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,14 +32,14 @@ pub struct Metric {
 pub type Values = Vec<Option<Content>>;
 
 /// The plant's own metrics.
-pub static OF_PLANT: LazyLock<Vec<Metric>> = LazyLock::new(|| {
+pub(crate) static OF_PLANT: LazyLock<Vec<Metric>> = LazyLock::new(|| {
     let names =
         [("Agent/Version", STRING), ("Coordinator/Connected", BOOLEAN), ("Dispatch/Revision", UINT64)];
     names.map(metric).into()
 });
 
 /// A machine's metrics.
-pub static OF_MACHINE: LazyLock<Vec<Metric>> = LazyLock::new(|| {
+pub(crate) static OF_MACHINE: LazyLock<Vec<Metric>> = LazyLock::new(|| {
     let own = [
         ("State", STRING),
         ("Operation/Booking", STRING),

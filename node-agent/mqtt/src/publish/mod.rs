@@ -8,12 +8,12 @@
 //! **It cannot command a machine.** Only rebirth requests are honoured. Other writes are counted and ignored.
 
 pub mod edge;
-pub mod facts;
+pub(crate) mod facts;
 
-use crate::broker::{self, Connection, KEEP_ALIVE_S, Opening};
+use crate::broker::{self, AdapterError, Broker, Connection, KEEP_ALIVE_S, Opening};
+use crate::client::{RETRY, RETRY_SLOW, STOOD};
 use crate::host::{Kind, NAMESPACE, REBIRTH, Topic};
 use crate::payload::{Content, Metric, Payload};
-use crate::{AdapterError, Broker, RETRY, RETRY_SLOW, STOOD};
 use edge::{Edge, Message, Now};
 use facts::List;
 use futures::future::BoxFuture;
@@ -22,7 +22,7 @@ use millpool_agent_core::dispatch::StoredList;
 use millpool_agent_core::health::{Health, Publishing};
 use millpool_agent_core::rng::{Backoff, Rng};
 use rumqttc::{AsyncClient, Event, EventLoop, LastWill, Outgoing, Packet, Publish, PublishOptions, QoS};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::pin::pin;
 use std::sync::Arc;
@@ -42,7 +42,7 @@ const PROBE_AFTER: Duration = Duration::from_secs(KEEP_ALIVE_S as u64);
 /// Idle time before the connection is dropped.
 const SILENCE_MAX: Duration = Duration::from_secs(KEEP_ALIVE_S as u64 * 3);
 /// Time allowed for publishing the death on shutdown.
-pub const LEAVE_MAX: Duration = Duration::from_secs(2);
+pub(crate) const LEAVE_MAX: Duration = Duration::from_secs(2);
 /// File in the plant's folder with the number of the last session.
 const SESSION_FILE: &str = "sparkplug-session";
 
@@ -116,9 +116,10 @@ impl Publisher {
             unsent_max: UNSENT_MAX,
             will: Some(LastWill::new(topic, payload, QoS::AtLeastOnce, false, None)),
         };
+        let retained = BTreeSet::new();
         let Connection { client, events } = tokio::select! {
             () = stop.cancelled() => return Ok(()),
-            opened = broker.connect(opening) => opened?,
+            opened = broker.connect(opening, &retained) => opened?,
         };
         let opened = Instant::now();
         self.show(true, None);

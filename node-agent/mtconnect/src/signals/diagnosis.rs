@@ -16,21 +16,19 @@ pub(super) fn unread(signal: Signal, item: &DataItem) -> Fault {
             name,
             item = item.id,
             form
-        )
-        .into_sentence(),
+        ),
         msg!(
             "agent-item-unread-remedy",
             "map signals.{name} to an item with one value, with a `scale` for its unit; or \
              set ignore = [\"{name}\"]",
             name
-        )
-        .into_sentence(),
+        ),
     )
 }
 
 impl Signals {
     /// Faults in the mapping and in the current values.
-    pub fn diagnose(&self, mapping: &Mapping) -> Vec<Fault> {
+    pub(crate) fn diagnose(&self, mapping: &Mapping) -> Vec<Fault> {
         let mut faults = mapping.unread.clone();
         if self.is_availability_unfed() {
             faults.push(Fault::new(
@@ -39,13 +37,11 @@ impl Signals {
                     "agent-availability",
                     "availability has always been UNAVAILABLE although execution changes, so it is \
                      disregarded"
-                )
-                .into_sentence(),
+                ),
                 msg!(
                     "agent-availability-remedy",
                     "have the machine's adapter report availability, or set ignore = [\"availability\"]"
-                )
-                .into_sentence(),
+                ),
             ));
         }
         for (signal, name) in Signal::NAMED {
@@ -73,7 +69,7 @@ impl Signals {
     }
 
     /// The signal that keeps the state unknown while others have values. A machine that is off has none.
-    pub fn why_unknown(&self) -> Option<Fault> {
+    pub(crate) fn why_unknown(&self) -> Option<Fault> {
         if self.value(Signal::Execution) == Some("unknown") {
             return Some(Fault::mapped_to_unknown(Signal::Execution.name()));
         }
@@ -94,19 +90,16 @@ impl Signals {
             Signal::Execution => msg!(
                 "agent-execution-remedy",
                 "check the machine's adapter, or map signals.execution to an item that it updates"
-            )
-            .into_sentence(),
+            ),
             _ => msg!(
                 "agent-unavailable-remedy",
                 "check the machine's adapter, or set ignore = [\"{name}\"]",
                 name
-            )
-            .into_sentence(),
+            ),
         };
         Some(Fault::new(
             "state_unknown",
-            msg!("agent-unavailable", "other items have values, but {name} is UNAVAILABLE", name)
-                .into_sentence(),
+            msg!("agent-unavailable", "other items have values, but {name} is UNAVAILABLE", name),
             remedy,
         ))
     }

@@ -52,26 +52,26 @@ fn a_fault_stands_until_its_code_or_the_whole_condition_is_normal() {
     let mut signals = Signals::default();
     signals.take_condition("c", Level::Fault, ("1", ""), "a");
     signals.take_condition("c", Level::Fault, ("2", ""), "b");
-    assert_eq!(signals.faults(), "1 a; 2 b");
+    assert_eq!(signals.faults().unwrap().english(), "1 a; 2 b");
     signals.take_condition("c", Level::Normal, ("1", ""), "");
-    assert_eq!(signals.faults(), "2 b");
+    assert_eq!(signals.faults().unwrap().english(), "2 b");
     signals.take_condition("d", Level::Warning, ("9", ""), "");
     signals.take_condition("c", Level::Normal, ("", ""), "");
-    assert_eq!(signals.faults(), "");
+    assert_eq!(signals.faults(), None);
     // A limit that is passed twice has no code, and is a warning again on its way back.
     signals.take_condition("c", Level::Fault, ("", ""), "hot");
     signals.take_condition("c", Level::Warning, ("", ""), "warm");
-    assert_eq!(signals.faults(), "");
+    assert_eq!(signals.faults(), None);
 }
 
 #[test]
 fn a_fault_without_a_code_or_a_text_is_named_by_its_item() {
     let mut signals = Signals::default();
     signals.take_condition("link", Level::Fault, ("", ""), "");
-    assert_eq!(signals.faults(), "fault in link");
+    assert_eq!(signals.faults().unwrap().english(), "fault in link");
 
     signals.take_condition("oil", Level::Fault, ("7", ""), "no oil");
-    assert_eq!(signals.faults(), "7 no oil; link");
+    assert_eq!(signals.faults().unwrap().english(), "7 no oil; link");
 }
 
 #[test]

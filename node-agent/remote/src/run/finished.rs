@@ -3,8 +3,9 @@
 
 use super::{Remote, job_of};
 use crate::CommandRequest;
-use millpool_agent_core::command::{Answer, CommandOutcome, MachineCommand, Verb};
+use millpool_agent_core::command::{Answer, CommandOutcome, MachineCommand};
 use millpool_agent_core::outbox::OutboxError;
+use millpool_agent_core::verb::Verb;
 use std::time::Duration;
 use tokio::time::Instant;
 

@@ -4,9 +4,9 @@ use super::{Omitted, Remote};
 use crate::CommandRequest;
 use crate::guard::LEASE;
 use crate::permit::lock;
-use millpool_agent_core::command::{Answer, CommandOutcome, MachineCommand, Verb};
+use millpool_agent_core::command::{Answer, CommandOutcome, MachineCommand};
 use millpool_agent_core::outbox::OutboxError;
-use millpool_agent_core::text::nested;
+use millpool_agent_core::verb::Verb;
 use millpool_messages::{Message, msg};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -203,13 +203,12 @@ impl Remote {
                         "remote-revoked",
                         "{why}; the machine's response: {response}",
                         why,
-                        response = nested(words)
-                    )
-                    .into_sentence(),
+                        response = words
+                    ),
                 );
                 let answer =
                     Answer { interlocks: Vec::new(), came: CommandOutcome::Answered { done, status, words } };
-                let outcome = self.outcome(String::new(), answer);
+                let outcome = self.outcome(None, answer);
                 events.push(self.event(&grant.machine_id, (grant.epoch, grant.nonce), outcome, true));
             }
         }

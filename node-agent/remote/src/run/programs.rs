@@ -3,14 +3,16 @@
 use super::{Omitted, Remote, WORKS_MAX, job_of};
 use crate::CommandRequest;
 use crate::guard::Refused;
-use crate::quarantine::Waiting;
+use crate::quarantine::{Supply, Waiting};
 use crate::run::MachineHandle;
-use millpool_agent_core::command::{Answer, CommandOutcome, Verb};
+use millpool_agent_core::command::{Answer, CommandOutcome};
 use millpool_agent_core::outbox::OutboxError;
 use millpool_agent_core::program::{PROGRAM_BYTES_MAX, Pinned, Program, RequestedProgram};
+use millpool_agent_core::verb::Verb;
 use millpool_agent_core::{os, text};
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use std::path::PathBuf;
+use std::sync::Arc;
 
 impl Remote {
     /// Releases or discards a program; with a `holder`, only that holder's. This can be slow. Jobs that use the name are
@@ -21,7 +23,7 @@ impl Remote {
         program: Program,
         release: bool,
         holder: Option<String>,
-    ) -> impl Future<Output = Result<String, String>> + Send + 'static {
+    ) -> impl Future<Output = Result<Message, Message>> + Send + 'static {
         let quarantine = self.options.quarantine.clone();
         let leaving = release.then(|| quarantine.begin_release(&machine_id, &program));
         let (folder, readers) = (self.folder(&machine_id), self.readers(&machine_id));
@@ -35,21 +37,20 @@ impl Remote {
     }
 
     /// Where a machine reads its programs, if the plant lets some be put there.
-    pub(super) fn folder(&self, machine_id: &str) -> Result<PathBuf, String> {
-        let hand = self.options.hands.get(machine_id).ok_or_else(|| Refused::Machine.to_string())?;
+    pub(super) fn folder(&self, machine_id: &str) -> Result<PathBuf, Message> {
+        let hand = self.options.hands.get(machine_id).ok_or_else(|| Refused::Machine.message())?;
         let none = || {
             msg!(
                 "remote-programs-off",
                 "the plant accepts no programs for {machine_id}: remote.programs is not set",
                 machine_id
             )
-            .into_sentence()
         };
         hand.rule.programs.clone().ok_or_else(none)
     }
 
     /// A deferred check that returns why a program's file must not be replaced.
-    fn in_use(&self, machine_id: &str, program: &Program) -> impl FnOnce() -> Option<String> + Send + use<> {
+    fn in_use(&self, machine_id: &str, program: &Program) -> impl FnOnce() -> Option<Message> + Send + use<> {
         let looks = !self.omits(Omitted::InUse);
         let readers = self.readers(machine_id);
         let rests = readers.iter().find_map(|id| self.job_using(id, program)).filter(|_| looks);
@@ -65,14 +66,11 @@ impl Remote {
                     .get(id)
                     .filter(|report| !matches!(report.machine_state.as_str(), "idle" | "off"))?;
                 if loaded_by_hand.contains(id) {
-                    return Some(
-                        msg!(
-                            "remote-program-may-run",
-                            "{id} may be running it; wait until the machine is idle, or use another name",
-                            id
-                        )
-                        .into_sentence(),
-                    );
+                    return Some(msg!(
+                        "remote-program-may-run",
+                        "{id} may be running it; wait until the machine is idle, or use another name",
+                        id
+                    ));
                 }
                 let shown = report.program.as_deref().is_some_and(|shown| is_file(shown, &name));
                 shown.then(|| {
@@ -82,7 +80,6 @@ impl Remote {
                         id,
                         machine_state = report.machine_state
                     )
-                    .into_sentence()
                 })
             })
         };
@@ -99,15 +96,12 @@ impl Remote {
     }
 
     /// Which job uses the file that a program would replace, as text.
-    fn job_using(&self, machine_id: &str, program: &Program) -> Option<String> {
+    fn job_using(&self, machine_id: &str, program: &Program) -> Option<Message> {
         let items = self.options.kept.borrow().items_of(machine_id);
         let listed = |job: &str| items.iter().any(|item| job == job_of(&item.booking_id, item.operation));
         let granted = |job: &str| self.memory.granted.iter().any(|grant| grant.job == job);
         let job = self.memory.rests.in_the_way(machine_id, program, |job| listed(job) || granted(job));
-        job.map(|job| {
-            msg!("remote-file-in-use", "job {job} uses the existing file", job = text::job(&job))
-                .into_sentence()
-        })
+        job.map(|job| msg!("remote-file-in-use", "job {job} uses the existing file", job = text::job(&job)))
     }
 
     /// Fetches a program into quarantine.
@@ -117,35 +111,11 @@ impl Remote {
         program: Program,
         bytes: u64,
     ) -> Result<(), OutboxError> {
-        let supply = self.options.supply.borrow().clone();
-        let trouble = match (&supply, self.folder(&asked.machine_id)) {
-            (_, Err(why)) => Some(why),
-            _ if os::is_device_name(&program.name) => Some(
-                msg!(
-                    "remote-device-name",
-                    "{name} is a device name on the plant's computer; use another name",
-                    name = program.name
-                )
-                .into_sentence(),
-            ),
-            _ if !(1..=PROGRAM_BYTES_MAX).contains(&bytes) => Some(
-                msg!(
-                    "remote-program-size",
-                    "program_bytes = {bytes}: expected 1 to {program_bytes_max}",
-                    bytes,
-                    program_bytes_max = PROGRAM_BYTES_MAX
-                )
-                .into_sentence(),
-            ),
-            (None, _) => Some(Refused::CutOff.to_string()),
-            _ if self.answers.len() >= WORKS_MAX => {
-                Some(msg!("remote-plant-busy", "the plant is busy; try again in a moment").into_sentence())
-            }
-            _ => None,
+        let supply = match self.admit_program(&asked.machine_id, &program, bytes) {
+            Ok(supply) => supply,
+            Err(why) => return self.report(&asked, None, Answer::not_asked(why)).await,
         };
-        let Some(supply) = supply.filter(|_| trouble.is_none()) else {
-            return self.report(&asked, String::new(), Answer::not_asked(trouble.unwrap_or_default())).await;
-        };
+
         let about = Waiting {
             machine_id: asked.machine_id.clone(),
             program,
@@ -158,6 +128,38 @@ impl Remote {
         self.work(asked, async move { quarantine.put(&*supply, id, about).await }).await
     }
 
+    /// Checks that a program can be received now, and returns its source.
+    fn admit_program(
+        &self,
+        machine_id: &str,
+        program: &Program,
+        bytes: u64,
+    ) -> Result<Arc<dyn Supply>, Message> {
+        self.folder(machine_id)?;
+
+        if os::is_device_name(&program.name) {
+            return Err(msg!(
+                "remote-device-name",
+                "{name} is a device name on the plant's computer; use another name",
+                name = program.name
+            ));
+        }
+        if !(1..=PROGRAM_BYTES_MAX).contains(&bytes) {
+            return Err(msg!(
+                "remote-program-size",
+                "program_bytes = {bytes}: expected 1 to {program_bytes_max}",
+                bytes,
+                program_bytes_max = PROGRAM_BYTES_MAX
+            ));
+        }
+
+        let supply = self.options.supply.borrow().clone().ok_or_else(|| Refused::CutOff.message())?;
+        if self.answers.len() >= WORKS_MAX {
+            return Err(msg!("remote-plant-busy", "the plant is busy; try again in a moment"));
+        }
+        Ok(supply)
+    }
+
     /// The job's current or requested program, if it was released here.
     pub(super) fn pinned(
         &self,
@@ -165,15 +167,14 @@ impl Remote {
         verb: Verb,
         wanted: Option<&RequestedProgram>,
         hand: &MachineHandle,
-    ) -> Result<Option<Pinned>, String> {
+    ) -> Result<Option<Pinned>, Message> {
         if verb == Verb::Update && self.may_be_allowed(asked) {
             // Its list does not show that yet.
             let why = msg!(
                 "remote-start-unconfirmed",
                 "the machine did not respond to the start command, so the job may still start; use \
                  revoke-start, or try again in two minutes"
-            )
-            .into_sentence();
+            );
             return Err(why);
         }
         let program = match (verb, wanted) {
@@ -194,23 +195,25 @@ impl Remote {
                 "{program} was released, but remote.programs is no longer set",
                 program
             )
-            .into_sentence()
         };
         let path = hand.rule.programs.as_ref().ok_or_else(none)?.join(&program.name);
-        Ok(Some(Pinned { path, program, ground: self.options.ground.clone() }))
+        Ok(Some(Pinned { path, program, environment: self.options.environment.clone() }))
     }
 
     /// The released program of this name, if any. Fails if the hash differs, it is another buyer's, or the name is
     /// ambiguous.
-    fn released(&self, asked: &CommandRequest, wanted: &RequestedProgram) -> Result<Option<Program>, String> {
+    fn released(
+        &self,
+        asked: &CommandRequest,
+        wanted: &RequestedProgram,
+    ) -> Result<Option<Program>, Message> {
         let name = &wanted.name;
         if self.options.quarantine.is_leaving(&asked.machine_id, name) {
             return Err(msg!(
                 "remote-release-in-progress",
                 "{name} is being released; try again in a moment",
                 name
-            )
-            .into_sentence());
+            ));
         }
         let released = self.options.quarantine.released(&asked.machine_id)?.remove(name);
         // The plant may have edited its own file, so pin it only if a hash was requested.
@@ -225,10 +228,9 @@ impl Remote {
                 "{name} was not released here, so its content cannot be verified; omit the SHA-256 if it is \
                  the plant's own program",
                 name
-            )
-            .into_sentence()),
+            )),
             (Some(released), _) if released.holder != asked.holder && !released.own => {
-                Err(msg!("remote-other-buyer", "{name} was released for another buyer", name).into_sentence())
+                Err(msg!("remote-other-buyer", "{name} was released for another buyer", name))
             }
             (Some(released), Some(sha256)) if released.sha256 != sha256 => Err(msg!(
                 "remote-other-hash",
@@ -236,14 +238,13 @@ impl Remote {
                 name,
                 released = released.sha256,
                 sha256
-            )
-            .into_sentence()),
+            )),
             (Some(released), _) => Ok(Some(Program { name: name.clone(), sha256: released.sha256 })),
         }
     }
 
     /// Refuses a name that the control could resolve to a remotely supplied file, which would bypass verification.
-    fn check_unambiguous(&self, machine_id: &str, name: &str) -> Result<(), String> {
+    fn check_unambiguous(&self, machine_id: &str, name: &str) -> Result<(), Message> {
         for reader in self.readers(machine_id) {
             let released = self.options.quarantine.released(&reader)?;
             let mut from_afar = released.iter().filter(|(_, released)| !released.own);
@@ -256,8 +257,7 @@ impl Remote {
                     file,
                     reader,
                     machine_id
-                )
-                .into_sentence());
+                ));
             }
         }
         Ok(())

@@ -4,6 +4,7 @@ use super::*;
 use crate::quarantine::Released;
 use millpool_agent_core::outbox::{self, BYTES_MAX_DEFAULT};
 use millpool_agent_core::program::Sha256;
+use millpool_messages::Message;
 use millpool_proto::v1::{DispatchItem, DispatchList, RemoteSession};
 use std::path::Path;
 use std::pin::Pin;
@@ -59,7 +60,7 @@ fn start(dir: &Path, rules: &[(&str, Rule)]) -> Plant {
         quarantine: Quarantine::open(dir, &environment),
         supply: watch::channel(None).1,
         health: Health::new("p", "a"),
-        ground: environment,
+        environment,
         omitted: None,
     };
     let (told, telling) = mpsc::channel(16);
@@ -110,7 +111,7 @@ impl Plant {
 }
 
 fn obeyed() -> CommandOutcome {
-    CommandOutcome::Answered { done: true, status: 1, words: "done".to_owned() }
+    CommandOutcome::Answered { done: true, status: 1, words: Message::verbatim("done") }
 }
 
 fn standing() -> Rule {
@@ -122,16 +123,16 @@ async fn a_start_that_was_not_answered_may_still_come_and_is_taken_back_again() 
     let dir = tempfile::tempdir().unwrap();
     let mut plant = start(dir.path(), &[("m", standing())]);
     plant.ask(Verb::Start, None).await;
-    plant.answer(Verb::Start, CommandOutcome::NoAnswer("no answer within 5 s".to_owned())).await;
+    plant.answer(Verb::Start, CommandOutcome::NoAnswer(Message::verbatim("no answer within 5 s"))).await;
     // It would begin with another program than it was allowed to: the machine is not asked.
     plant.ask(Verb::Update, Some("other.nc")).await;
     let (answer, answered) = oneshot::channel();
     let withdraw = Input::Withdraw { machine_id: "m".to_owned(), by: "anna".to_owned(), answer };
     plant.told.send(withdraw).await.unwrap();
-    assert!(answered.await.unwrap().unwrap().contains("until you give consent again"));
+    assert!(answered.await.unwrap().unwrap().english().contains("until you give consent again"));
     assert!(!plant.bids.is_empty(), "the machine is asked before the plant has its answer");
     // The slow control has not come to it: its list has no job that may start.
-    plant.answer(Verb::RevokeStart, CommandOutcome::Spent("not on the list".to_owned())).await;
+    plant.answer(Verb::RevokeStart, CommandOutcome::Spent(Message::verbatim("not on the list"))).await;
     plant.answer(Verb::RevokeStart, obeyed()).await;
     assert!(plant.next().await.is_none(), "it was taken back");
     plant.ask(Verb::Start, None).await;
@@ -163,7 +164,7 @@ async fn a_job_that_came_from_afar_is_taken_off_the_machines_list_once_its_opera
     let mut plant = start(dir.path(), &[("m", standing())]);
     plant.kept.send_replace(Arc::default());
     // It is switched off, or at something else still.
-    for came in [CommandOutcome::NotAsked("it is not seen".to_owned()), obeyed()] {
+    for came in [CommandOutcome::NotAsked(Message::verbatim("it is not seen")), obeyed()] {
         tokio::time::sleep(finished::CLEAR_INTERVAL + TICK).await;
         plant.answer(Verb::Clear, came).await;
     }

@@ -42,14 +42,14 @@ pub(super) fn resolve(field: &str, agent: &AgentFile, file: &File, problems: &mu
 
 /// A broker ends the older of two connections of one name, so each of an agent's needs its own.
 fn client_ids(field: &str, machines: &[Machine], problems: &mut Problems) {
-    let mut brokers: Vec<(&sparkplug::Broker, u16)> = Vec::new();
+    let mut brokers: Vec<&sparkplug::Broker> = Vec::new();
     for machine in machines {
         let Adapter::Mqtt(mqtt) = &machine.adapter else { continue };
-        let broker = &mqtt.options.broker;
+        let broker = &mqtt.broker;
         let is_namesake =
             |other: &sparkplug::Broker| other.name() == broker.name() && other.client_id == broker.client_id;
-        match brokers.iter().find(|(other, _)| is_namesake(other)) {
-            Some(other) if *other != (broker, mqtt.keep_alive_s) => {
+        match brokers.iter().find(|other| is_namesake(other)) {
+            Some(other) if *other != broker => {
                 let accepted = "a different client_id, or identical connection settings, for machines on the same broker";
                 problems.wrong::<()>(
                     &format!("{field}.machine {}.sparkplug.client_id", machine.id),
@@ -58,7 +58,7 @@ fn client_ids(field: &str, machines: &[Machine], problems: &mut Problems) {
                 );
             }
             Some(_) => {}
-            None => brokers.push((broker, mqtt.keep_alive_s)),
+            None => brokers.push(broker),
         }
     }
 }

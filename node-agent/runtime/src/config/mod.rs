@@ -8,11 +8,11 @@ pub mod otlp;
 pub mod publish;
 pub mod samples;
 
-use crate::protocols::{Machine, MachineSection};
-use crate::session::{Timing, Tls, Token};
+use crate::protocols::MachineSection;
+use crate::session::{Timing, Tls, Token, host_port};
 use millpool_agent_core::clock::{Clock, SCALE_MAX, SCALE_MIN};
 use millpool_agent_core::outbox::{BYTES_MAX_DEFAULT, BYTES_MAX_LEAST};
-use millpool_agent_core::settings::{Problem, Problems, is_address, is_loopback};
+use millpool_agent_core::settings::{Problem, Problems};
 use millpool_agent_simulator::SimulatedFile;
 use otlp::OtlpFile;
 use publish::PublishFile;
@@ -23,9 +23,9 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 /// Most plants in one process.
-pub const AGENTS_MAX: usize = 256;
+pub(crate) const AGENTS_MAX: usize = 256;
 /// Most machines behind one agent.
-pub const MACHINES_MAX: usize = 256;
+pub(crate) const MACHINES_MAX: usize = 256;
 
 /// Why there is no configuration.
 #[derive(Debug, thiserror::Error)]
@@ -58,7 +58,7 @@ fn list(problems: &[Problem]) -> String {
 /// The configuration file.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct File<M: Default = MachineSection> {
+pub struct File {
     /// Folder under which every plant without a `data_dir` of its own has one.
     pub data_dir: Option<PathBuf>,
     /// Metrics and health.
@@ -74,7 +74,7 @@ pub struct File<M: Default = MachineSection> {
     /// Defaults for simulated machines.
     pub simulated: SimulatedFile,
     /// One section a plant.
-    pub agent: Vec<AgentFile<M>>,
+    pub agent: Vec<AgentFile>,
 }
 
 /// `[http]`
@@ -91,7 +91,7 @@ pub struct HttpFile {
 pub struct LogFile {
     /// `text` or `json`.
     pub format: Option<String>,
-    /// A tracing filter, e.g. `info` or `info,millpool_node_agent=debug`.
+    /// A tracing filter, e.g. `info` or `info,millpool_agent=debug`.
     pub level: Option<String>,
 }
 
@@ -132,7 +132,7 @@ pub struct CoordinatorFile {
 /// `[[agent]]`
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct AgentFile<M: Default = MachineSection> {
+pub struct AgentFile {
     /// The plant's id in the registry.
     pub plant: String,
     /// The agent's name.
@@ -150,7 +150,7 @@ pub struct AgentFile<M: Default = MachineSection> {
     /// How long raw samples are kept; as long as is usual where it is left out.
     pub samples: Option<SamplesFile>,
     /// One section a machine.
-    pub machine: Vec<M>,
+    pub machine: Vec<MachineSection>,
 }
 
 impl AgentFile {
@@ -190,7 +190,7 @@ pub struct Overrides {
 
 /// A configuration that can be used.
 #[derive(Clone, Debug)]
-pub struct Config<M = Machine> {
+pub struct Config {
     /// Metrics and health.
     pub http_listen: Option<SocketAddr>,
     /// Where metrics are sent.
@@ -202,7 +202,7 @@ pub struct Config<M = Machine> {
     /// The plants' clock.
     pub clock: Clock,
     /// The plants.
-    pub agents: Vec<crate::agent::Options<M>>,
+    pub agents: Vec<crate::agent::Options>,
     /// Where plants publish, by plant.
     pub publish: BTreeMap<String, millpool_agent_mqtt::publish::Options>,
     /// How plants keep raw samples, by plant; not at all, where a plant is missing.
@@ -217,7 +217,7 @@ pub fn load(path: &Path, overrides: &Overrides) -> Result<Config, ConfigError> {
 }
 
 /// Reads a file without validating its values.
-pub fn read<M: Default + serde::de::DeserializeOwned>(path: &Path) -> Result<File<M>, ConfigError> {
+fn read(path: &Path) -> Result<File, ConfigError> {
     let text = millpool_files::text(path)
         .map_err(|source| ConfigError::Unreadable { path: path.to_owned(), source })?;
     toml::from_str(&text)
@@ -227,7 +227,7 @@ pub fn read<M: Default + serde::de::DeserializeOwned>(path: &Path) -> Result<Fil
 /// The plants of a file, each with its agent's folder; where nothing else of the file is of interest, and its
 /// secrets may not be readable.
 pub fn folders(path: &Path, data_dir: Option<&Path>) -> Result<Vec<(String, PathBuf)>, ConfigError> {
-    let file: File = read(path)?;
+    let file = read(path)?;
     let root = data_dir.or(file.data_dir.as_deref());
     let folder = |agent: &AgentFile| agent.data_dir.clone().or_else(|| Some(root?.join(&agent.plant)));
     let folders = file.agent.iter().filter_map(|agent| Some((agent.plant.clone(), folder(agent)?)));
@@ -391,7 +391,7 @@ fn coordinator(
         );
     }
     for address in &addresses {
-        if !is_address(address) {
+        if host_port(address).is_none() {
             problems.wrong::<()>(&format!("{field}.addresses"), address, "host:port, e.g. 127.0.0.1:7400");
         }
     }
@@ -410,7 +410,8 @@ fn coordinator(
         problems.file(&format!("{field}.token_file"), path);
     }
     let tls = if insecure {
-        for address in addresses.iter().filter(|address| !is_loopback(address)) {
+        let is_local = |address: &str| host_port(address).is_some_and(|address| address.is_loopback());
+        for address in addresses.iter().filter(|address| !is_local(address)) {
             problems.wrong::<()>(
                 &format!("{field}.addresses"),
                 address,

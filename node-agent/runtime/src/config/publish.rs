@@ -65,7 +65,7 @@ pub(super) fn resolve(
 fn apart(field: &str, own: &Options, machines: &[Machine], problems: &mut Problems) {
     for machine in machines {
         let Adapter::Mqtt(mqtt) = &machine.adapter else { continue };
-        let sparkplug::Options { broker, machine: read } = &mqtt.options;
+        let sparkplug::Options { broker, machine: read } = mqtt.as_ref();
         if broker.name() != own.broker.name() {
             continue;
         }

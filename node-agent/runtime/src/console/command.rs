@@ -1,6 +1,5 @@
 //! Console client: `millpool-node-agent console`.
 
-use super::details::Detailed;
 use super::{Answer, LINE_BYTES_MAX, Listing, Question, SOCKET, show};
 use clap::{Args, Parser, Subcommand};
 use jiff::tz::TimeZone;
@@ -14,13 +13,13 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// Done.
-pub const EXIT_DONE: u8 = 0;
+pub(crate) const EXIT_DONE: u8 = 0;
 /// Refused, or not answered in time.
-pub const EXIT_REFUSED: u8 = 1;
+pub(crate) const EXIT_REFUSED: u8 = 1;
 /// The command line cannot be understood; clap's own code for it.
-pub const EXIT_UNCLEAR: u8 = 2;
+pub(crate) const EXIT_UNCLEAR: u8 = 2;
 /// The agent does not run here, or may not be asked.
-pub const EXIT_UNREACHABLE: u8 = 69;
+pub(crate) const EXIT_UNREACHABLE: u8 = 69;
 /// The agent returnsin this time.
 const ANSWER_MAX: Duration = Duration::from_secs(30);
 /// Minimum hash prefix that identifies a program, long enough to resist forgery.
@@ -202,7 +201,7 @@ struct Typed {
 
 /// Why a plant cannot be asked.
 #[derive(Debug, thiserror::Error)]
-pub enum ConsoleError {
+pub(crate) enum ConsoleError {
     /// The plant is unknown or ambiguous.
     #[error("--plant = {named}: expected one of {there}")]
     Plant {
@@ -464,26 +463,20 @@ impl Terminal {
     }
 
     fn list(&self, machine: Option<&str>, json: bool) -> Result<u8, ConsoleError> {
-        let full = self.full_listing()?;
-        let listing = &full.content;
+        let listing = self.listing()?;
         if let Some(id) = machine.filter(|id| !listing.machines.iter().any(|own| own.id == *id)) {
             let names: Vec<_> = listing.machines.iter().map(|own| own.id.as_str()).collect();
             eprintln!("machine = {id:?}: expected one of {}", names.join(", "));
             return Ok(EXIT_REFUSED);
         }
-        let text = if json { pretty(&full)? } else { show::detailed(full, machine, &self.zone) };
+        let text = if json { pretty(&listing)? } else { show::listing(&listing, machine, &self.zone) };
         write(&mut std::io::stdout(), &text)?;
         Ok(EXIT_DONE)
     }
 
     pub(super) fn listing(&self) -> Result<Listing, ConsoleError> {
-        Ok(self.full_listing()?.content)
-    }
-
-    fn full_listing(&self) -> Result<Detailed<Listing>, ConsoleError> {
-        let Detailed { content, details } = self.ask(&Question::List)?;
-        match content {
-            Answer::Listing(listing) => Ok(Detailed { content: *listing, details }),
+        match self.ask(&Question::List)? {
+            Answer::Listing(listing) => Ok(*listing),
             other => Err(ConsoleError::Answer(format!("{other:?}"))),
         }
     }
@@ -495,7 +488,7 @@ impl Terminal {
         when::told(&text, now_ms, &self.zone, direction).map(Some).map_err(ConsoleError::Time)
     }
 
-    fn ask<T: serde::de::DeserializeOwned>(&self, question: &Question) -> Result<T, ConsoleError> {
+    fn ask(&self, question: &Question) -> Result<Answer, ConsoleError> {
         let line = ask(&self.socket, question)
             .map_err(|source| ConsoleError::Unreachable { path: self.socket.clone(), source })?;
         serde_json::from_slice(&line).map_err(|error| ConsoleError::Answer(error.to_string()))

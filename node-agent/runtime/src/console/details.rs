@@ -1,49 +1,23 @@
-//! Own orders and notices in the console. The released listing cannot gain a field, so they travel beside it.
+//! Own orders and notices in the listing.
 
-use super::Listing;
-use millpool_agent_core::dispatch::StoredList;
+use super::{ItemListing, Listing};
 use millpool_proto::v1::{DispatchItem, DispatchNotice, OwnItem};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 
-#[derive(Serialize, Deserialize)]
-struct OwnStep {
+/// The step of an own order that an item stands for.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct OwnStep {
     reference: String,
     part: String,
     step_name: String,
     is_assumed: bool,
 }
 
-/// What a listing lacks, by item name.
-#[derive(Default, Serialize, Deserialize)]
-pub(super) struct Details {
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    own_orders: BTreeMap<String, OwnStep>,
-    /// The names of `DispatchNotice` values.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    notices: BTreeMap<String, Vec<String>>,
-}
-
-/// A listing, or a response, with its details.
-#[derive(Serialize, Deserialize)]
-pub(super) struct Detailed<T> {
-    #[serde(flatten)]
-    pub content: T,
-    #[serde(flatten)]
-    pub details: Details,
-}
-
-impl Details {
-    pub fn of(stored: &StoredList) -> Self {
-        let mut details = Self::default();
-        for item in stored.list.iter().flat_map(|list| list.items.iter().chain(&list.overtaken)) {
-            details.add(item);
-        }
-        details
-    }
-
-    fn add(&mut self, item: &DispatchItem) {
+impl Listing {
+    /// Records an item's own order and notices.
+    pub(super) fn add_details(&mut self, item: &DispatchItem) {
         let name = format!("{}/{}", item.booking_id, item.operation);
+
         if let Some(OwnItem { reference, part, step_name, is_assumed, .. }) = item.own.clone() {
             self.own_orders.insert(name.clone(), OwnStep { reference, part, step_name, is_assumed });
         }
@@ -53,20 +27,19 @@ impl Details {
     }
 
     /// What the machinist must know about an item, one sentence each.
-    pub fn notices(&self, item: &str) -> Vec<&'static str> {
+    pub(super) fn notices_of(&self, item: &str) -> Vec<&'static str> {
         let names = self.notices.get(item).into_iter().flatten();
         names.filter_map(|name| sentence(DispatchNotice::from_str_name(name)?)).collect()
     }
 
-    /// Describes each own order before its material.
-    pub fn label(&self, listing: &mut Listing) {
-        for item in listing.machines.iter_mut().flat_map(|machine| &mut machine.items) {
-            let Some(own) = self.own_orders.get(&item.name) else { continue };
-            let note = if own.is_assumed { "(no reports needed / 无需报工)" } else { "" };
-            let words =
-                ["[own order / 自有订单]", &own.reference, &own.part, &own.step_name, &item.material, note];
-            item.material = words.into_iter().filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
-        }
+    /// An item's material, after the description of its own order if it has one.
+    pub(super) fn subject_of(&self, item: &ItemListing) -> String {
+        let Some(own) = self.own_orders.get(&item.name) else { return item.material.clone() };
+
+        let note = if own.is_assumed { "(no reports needed / 无需报工)" } else { "" };
+        let words =
+            ["[own order / 自有订单]", &own.reference, &own.part, &own.step_name, &item.material, note];
+        words.into_iter().filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ")
     }
 }
 

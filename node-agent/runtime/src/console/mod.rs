@@ -5,7 +5,6 @@
 //!
 //! - [`serve`]: the agent's side. [`command`]: the terminal's. [`show`]: the list as people read it.
 //! - [`samples`]: `millpool-node-agent samples`, which asks at the same socket, and is answered in parts.
-//! - [`when`]: times as people write them.
 
 pub mod command;
 mod details;
@@ -13,8 +12,7 @@ pub mod samples;
 pub mod serve;
 pub mod show;
 
-pub use millpool_agent_core::when;
-
+use details::OwnStep;
 use millpool_agent_core::dispatch::Changeover;
 use millpool_agent_core::fault::Fault;
 use millpool_agent_core::health::Line;
@@ -23,13 +21,14 @@ use millpool_agent_core::program::Program;
 use millpool_agent_core::samples::{Question as SamplesQuestion, Row, SignalSummary};
 use millpool_agent_remote::quarantine::Waiting;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// The socket's name in the agent's folder.
 pub const SOCKET: &str = "console.sock";
 /// Longest question or answer, bytes.
 pub const LINE_BYTES_MAX: usize = 8 << 20;
 /// Items of a machine that are listed.
-pub const ITEMS_MAX: usize = 100;
+pub(crate) const ITEMS_MAX: usize = 100;
 
 /// A console request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -127,7 +126,7 @@ pub enum Answer {
 }
 
 /// A plant's status, in plant time.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Listing {
     /// The plant.
     pub plant_id: String,
@@ -148,6 +147,12 @@ pub struct Listing {
     pub faults: Vec<Fault>,
     /// The machines, by id.
     pub machines: Vec<MachineListing>,
+    /// The own orders among the items, by item name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    own_orders: BTreeMap<String, OwnStep>,
+    /// The names of each item's `DispatchNotice` values, by item name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    notices: BTreeMap<String, Vec<String>>,
 }
 
 /// A machine's status.

@@ -1,6 +1,5 @@
 //! Console server: handles requests on a socket in the agent's folder.
 
-use super::details::{Detailed, Details};
 use super::{Answer, ITEMS_MAX, ItemListing, LINE_BYTES_MAX, Listing, MachineListing, Question, SOCKET};
 use crate::agent::ReportRouter;
 use futures::future::BoxFuture;
@@ -15,6 +14,7 @@ use millpool_agent_core::samples::ask::Part;
 use millpool_agent_core::samples::{self, Samples};
 use millpool_agent_remote::quarantine::Quarantine;
 use millpool_agent_remote::run::Input;
+use millpool_messages::Message;
 use millpool_proto::v1::DispatchItem;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -143,9 +143,7 @@ async fn serve_client(mut stream: os::LocalStream, plant: &Plant) -> std::io::Re
             },
             Err(error) => Answer::Refused { why: format!("cannot parse the request: {error}") },
         };
-        let details = matches!(answer, Answer::Listing(_)).then(|| Details::of(&plant.kept.borrow()));
-        let mut bytes =
-            serde_json::to_vec(&Detailed { content: answer, details: details.unwrap_or_default() })?;
+        let mut bytes = serde_json::to_vec(&answer)?;
         if bytes.len() >= LINE_BYTES_MAX {
             let why = format!("the response exceeds {LINE_BYTES_MAX} bytes");
             bytes = serde_json::to_vec(&Answer::Refused { why })?;
@@ -248,7 +246,7 @@ fn person(by: &str, uid: Option<u32>) -> String {
 
 async fn send_to_remote(
     plant: &Plant,
-    told: impl FnOnce(oneshot::Sender<Result<String, String>>) -> Input,
+    told: impl FnOnce(oneshot::Sender<Result<Message, Message>>) -> Input,
 ) -> Answer {
     let (answer, answered) = oneshot::channel();
     let late = || Answer::Late { why: "no response: the agent is busy or stopping".to_owned() };
@@ -256,8 +254,8 @@ async fn send_to_remote(
         return late();
     }
     match tokio::time::timeout(ANSWER_MAX, answered).await {
-        Ok(Ok(Ok(words))) => Answer::Done { words },
-        Ok(Ok(Err(why))) => Answer::Refused { why },
+        Ok(Ok(Ok(words))) => Answer::Done { words: words.to_string() },
+        Ok(Ok(Err(why))) => Answer::Refused { why: why.to_string() },
         _ => late(),
     }
 }
@@ -289,7 +287,7 @@ fn listing(plant: &Plant) -> Listing {
     });
     let machines = report.machines.into_iter().chain(others);
     let machines = machines.map(|(id, report)| machine_listing(id, report, &kept));
-    Listing {
+    let mut listing = Listing {
         plant_id: report.plant_id,
         now_ms: plant.clock.now_ms(),
         line: report.line,
@@ -299,7 +297,13 @@ fn listing(plant: &Plant) -> Listing {
         refused: report.refused_events.into(),
         faults: report.faults,
         machines: machines.collect(),
+        ..Listing::default()
+    };
+
+    for item in kept.list.iter().flat_map(|list| list.items.iter().chain(&list.overtaken)) {
+        listing.add_details(item);
     }
+    listing
 }
 
 fn machine_listing(id: String, report: MachineReport, kept: &StoredList) -> MachineListing {

@@ -1,6 +1,5 @@
 //! Text output of the console.
 
-use super::details::{Detailed, Details};
 use super::{ItemListing, Listing, MachineListing};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -18,16 +17,6 @@ const CHANGEOVER: &str = "changeover";
 
 /// The plant, or one machine of it, as text. `zone` is the reader's.
 pub fn listing(listing: &Listing, machine: Option<&str>, zone: &TimeZone) -> String {
-    plant(listing, &Details::default(), machine, zone)
-}
-
-/// [`listing`], with own orders and notices.
-pub(super) fn detailed(mut full: Detailed<Listing>, machine: Option<&str>, zone: &TimeZone) -> String {
-    full.details.label(&mut full.content);
-    plant(&full.content, &full.details, machine, zone)
-}
-
-fn plant(listing: &Listing, details: &Details, machine: Option<&str>, zone: &TimeZone) -> String {
     let mut words = String::new();
     let at = |at_ms| time(at_ms, listing.now_ms, zone);
     // Writing to a string does not fail.
@@ -46,7 +35,7 @@ fn plant(listing: &Listing, details: &Details, machine: Option<&str>, zone: &Tim
     let shown = listing.machines.iter().filter(|own| machine.is_none_or(|id| id == own.id));
     let items_max = if machine.is_some() { usize::MAX } else { ITEMS_SHOWN };
     for machine in shown {
-        words.push_str(&self::machine(machine, details, items_max, &at));
+        words.push_str(&self::machine(machine, listing, items_max, &at));
     }
     words
 }
@@ -86,7 +75,7 @@ fn line(listing: &Listing) -> String {
 
 fn machine(
     machine: &MachineListing,
-    details: &Details,
+    listing: &Listing,
     items_max: usize,
     at: &dyn Fn(i64) -> String,
 ) -> String {
@@ -125,8 +114,8 @@ fn machine(
     let of_changeovers =
         changeovers.iter().map(|one| ((false, one.start_s), changeover_row(one, names, at), Vec::new()));
     let of_items = items.iter().map(|item| {
-        let row = row(item, names, at_hand.as_ref() == Some(&item.name), at);
-        ((item.over, item.start_s), row, details.notices(&item.name))
+        let row = row(item, &listing.subject_of(item), names, at_hand.as_ref() == Some(&item.name), at);
+        ((item.over, item.start_s), row, listing.notices_of(&item.name))
     });
     let mut rows: Vec<_> = of_changeovers.chain(of_items).collect();
     rows.sort_by_key(|(order, ..)| *order);
@@ -146,8 +135,8 @@ fn machine(
     words
 }
 
-fn row(item: &ItemListing, names: usize, at_hand: bool, at: &dyn Fn(i64) -> String) -> String {
-    let ItemListing { name, start_s, end_s, setup_s, quantity, material, setup_family, .. } = item;
+fn row(item: &ItemListing, subject: &str, names: usize, at_hand: bool, at: &dyn Fn(i64) -> String) -> String {
+    let ItemListing { name, start_s, end_s, setup_s, quantity, setup_family, .. } = item;
     let mark = if at_hand { '>' } else { ' ' };
     let standing = match item {
         ItemListing { over: true, .. } => "closed, not acknowledged yet",
@@ -167,7 +156,7 @@ fn row(item: &ItemListing, names: usize, at_hand: bool, at: &dyn Fn(i64) -> Stri
         (step, wait_s) => format!(", then {step} ({})", duration(wait_s)),
     };
     let row = format!(
-        "  {mark} {name:names$}  {from:>12} to {until:>12}  {quantity:>5} pcs  {material}{family}, setup {minutes} \
+        "  {mark} {name:names$}  {from:>12} to {until:>12}  {quantity:>5} pcs  {subject}{family}, setup {minutes} \
          min{pauses}{then}  {standing}"
     );
     row.trim_end().to_owned()
@@ -252,6 +241,7 @@ mod tests {
                 changeovers: Vec::new(),
                 more: 2,
             }],
+            ..Listing::default()
         };
         let expected = "\
 cq-yubei-1: the time is 01:00, dispatch list 42 received 00:30
@@ -308,6 +298,6 @@ m  idle  (manual, reported at the console)
     changeover          02:00 to        03:00  to family B, 60 min
     b000042-2/0         03:00 to        05:00     12 pcs  6061, vise, setup 25 min, then 热处理\u{1b}[2J (48 h)  frozen
 ";
-        assert_eq!(machine(&mill, &Details::default(), 5, &|at_ms| time(at_ms, 0, &TimeZone::UTC)), expected);
+        assert_eq!(machine(&mill, &Listing::default(), 5, &|at_ms| time(at_ms, 0, &TimeZone::UTC)), expected);
     }
 }

@@ -45,9 +45,8 @@ async fn probe_and_watch(
     recorder: &Recorder,
     probe: impl Future<Output = Result<String, String>>,
 ) -> anyhow::Result<Report> {
-    let flags = &request.flags;
     let configured = settings::configured(request);
-    hide_credentials(recorder, Some(&flags.url), flags.user.as_deref(), flags.password_file.as_deref());
+    hide_credentials(recorder, Some(&request.url), request.user.as_deref(), request.password_file.as_deref());
     if let Some(machine) = &configured {
         let text = |key| settings::text(machine, key);
         hide_credentials(recorder, text("url"), text("user"), text("password_file").map(Path::new));
@@ -81,6 +80,7 @@ fn hide_credentials(
     user: Option<&str>,
     password_file: Option<&Path>,
 ) {
+    // The URL is split as typed, because an error also quotes one that does not parse.
     let in_url = url.and_then(|url| url.split_once("://")?.1.rsplit_once('@')?.0.split_once(':'));
     let password = password_file.and_then(|path| millpool_files::text(path).ok());
     for (user, password) in user.zip(password.as_deref().map(str::trim)).into_iter().chain(in_url) {
@@ -91,7 +91,7 @@ fn hide_credentials(
 
 /// Runs the machine's adapter until the time is up, the file is full or the user presses Ctrl-C.
 async fn watch(request: &Request, recorder: &Recorder, machine: &Machine) -> anyhow::Result<()> {
-    let wanted = request.flags.plant.as_ref();
+    let wanted = request.plant.as_ref();
     let plant = request.folders.iter().find(|(plant, _)| wanted.is_none_or(|wanted| wanted == plant));
     let mut host = RecordingHost {
         plant,
@@ -104,7 +104,7 @@ async fn watch(request: &Request, recorder: &Recorder, machine: &Machine) -> any
     // The adapter ends by itself after the stop, so that it closes its session.
     let timer = async {
         tokio::select! {
-            () = tokio::time::sleep(Duration::from_secs(request.flags.seconds)) => {}
+            () = tokio::time::sleep(Duration::from_secs(request.seconds)) => {}
             Ok(()) = tokio::signal::ctrl_c() => {}
         }
         host.stop.cancel();

@@ -5,6 +5,7 @@ use anyhow::{Context as _, anyhow};
 use millpool_agent_core::probe::Request;
 use millpool_agent_core::settings::Problems;
 use toml::{Table, Value};
+use url::Url;
 
 /// The machine that `--machine` names in the configuration, if it is there.
 pub(super) fn configured(request: &Request) -> Option<Table> {
@@ -12,7 +13,7 @@ pub(super) fn configured(request: &Request) -> Option<Table> {
     let file: Table = millpool_files::text(&request.config_file).ok()?.parse().ok()?;
     let plants = file.get("agent")?.as_array()?.iter();
     plants
-        .filter(|plant| matches(plant, "plant", request.flags.plant.as_deref()))
+        .filter(|plant| matches(plant, "plant", request.plant.as_deref()))
         .find_map(|plant| find(plant, Some(id)))
 }
 
@@ -48,9 +49,10 @@ pub(super) fn shareable(machine: &Table) -> Table {
     table.retain(|key, _| !key.ends_with("_file") && !["user", "client_id"].contains(&key));
 
     for key in ["url", "broker"] {
-        if let Some((scheme, _)) = text(machine, key).and_then(|url| url.split_once("://")) {
+        table.remove(key);
+        if let Some(url) = text(machine, key).and_then(|url| Url::parse(url).ok()) {
             // TLS would need the files.
-            let scheme = scheme.replace("https", "http").replace("mqtts", "mqtt");
+            let scheme = url.scheme().replace("https", "http").replace("mqtts", "mqtt");
             table.insert(key.to_owned(), format!("{scheme}://control.invalid:1").into());
         }
     }

@@ -5,12 +5,12 @@
 //! while the configured addresses stay as they were. The file is a cache: an agent that cannot read it learns again.
 //! A configured address decides which cluster the agent serves.
 
+use millpool_agent_core::address::HostPort;
 use millpool_agent_core::environment::Environment;
 use millpool_agent_core::{os, versioned};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::io;
-use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
 /// The file's name, in the plant's folder.
@@ -90,13 +90,14 @@ impl Addresses {
 
     /// Replaces the learned addresses with those that the connected cluster names.
     pub(super) fn learn(&mut self, mut addresses: Vec<String>) {
-        let is_local = self.configured.iter().any(|address| host(bare(address)).is_some_and(is_loopback));
+        let is_local =
+            self.configured.iter().filter_map(|address| host_port(address)).any(|own| own.is_loopback());
+        let is_reachable = |address: HostPort| {
+            !address.ip().is_some_and(|ip| ip.is_unspecified()) && (is_local || !address.is_loopback())
+        };
+
         addresses.retain(|address| {
-            address.len() <= ADDRESS_LENGTH_MAX
-                && host(address).is_some_and(|host| {
-                    !host.parse().is_ok_and(|ip: IpAddr| ip.is_unspecified())
-                        && (is_local || !is_loopback(host))
-                })
+            address.len() <= ADDRESS_LENGTH_MAX && HostPort::parse(address).is_some_and(is_reachable)
         });
         addresses.truncate(LEARNED_MAX);
         if addresses != self.learned.addresses {
@@ -127,16 +128,9 @@ pub(super) fn bare(address: &str) -> &str {
     address.trim_start_matches("http://").trim_start_matches("https://")
 }
 
-/// The host of a well-formed `host:port`.
-fn host(address: &str) -> Option<&str> {
-    let (host, port) = address.rsplit_once(':')?;
-    let host = host.trim_matches(['[', ']']);
-    let is_name = !host.is_empty() && host.chars().all(|c| c.is_ascii_alphanumeric() || ".-_:".contains(c));
-    (is_name && port.parse::<u16>().is_ok()).then_some(host)
-}
-
-fn is_loopback(host: &str) -> bool {
-    host.eq_ignore_ascii_case("localhost") || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
+/// The host and port of a configured address, which may have a scheme.
+pub(crate) fn host_port(address: &str) -> Option<HostPort> {
+    HostPort::parse(bare(address))
 }
 
 fn read(file: &Path) -> Option<Learned> {

@@ -11,7 +11,7 @@ use std::convert::Infallible;
 use tokio::time::{Instant, sleep, timeout};
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::Channel;
-use tonic::{Code, Request, Status};
+use tonic::{Request, Status};
 
 /// Checks for a change in each heartbeat interval: one a second by default.
 const CHECKS_PER_HEARTBEAT: u32 = 5;
@@ -53,10 +53,6 @@ impl Reporter {
                     (reported, is_failing) = (Some((faults, sent_at)), false);
                     sleep(heartbeat / CHECKS_PER_HEARTBEAT).await;
                 }
-                Err(status) if status.code() == Code::Unimplemented => {
-                    tracing::debug!(plant, "this coordinator's release does not accept fault reports");
-                    std::future::pending::<()>().await;
-                }
                 Err(status) => {
                     if !std::mem::replace(&mut is_failing, true) {
                         let (code, why) = (status.code(), status.message());
@@ -97,8 +93,8 @@ fn present(session: &Session) -> Vec<AgentFault> {
             code: fault.code,
             typed_message: typed(&fault.message),
             typed_remedy: typed(&fault.remedy),
-            message: limited(&fault.message),
-            remedy: limited(&fault.remedy),
+            message: limited(fault.message.english()),
+            remedy: limited(fault.remedy.english()),
         })
         .collect()
 }

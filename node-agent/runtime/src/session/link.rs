@@ -166,7 +166,7 @@ impl<'a> Link<'a> {
             }
             Some(Down::Coordinators(named)) => {
                 addresses.learn(named.addresses);
-                addresses.save(&self.session.ground).await;
+                addresses.save(&self.session.environment).await;
                 Ok(())
             }
             Some(Down::Welcome(_)) => {
@@ -193,7 +193,7 @@ impl<'a> Link<'a> {
     fn ask(&self, asked: wire::RemoteAsked) {
         self.record_echo(asked.echo_ms);
         let plant = self.session.options.plant_id.as_str();
-        match remote::Asked::read(asked, |echo_ms| self.sent(echo_ms)) {
+        match remote::CommandRequest::read(asked, |echo_ms| self.sent(echo_ms)) {
             Some(asked) => {
                 if self.session.remote.try_send(remote::run::Input::Asked(Box::new(asked))).is_err() {
                     tracing::error!(plant, "a remote command was dropped because the queue is full");

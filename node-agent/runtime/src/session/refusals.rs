@@ -30,11 +30,6 @@ impl Session {
         welcome: &Welcome,
         acked_seq: u64,
     ) -> Result<(), OutboxError> {
-        if !welcome.lists_refused && welcome.applied_seq > acked_seq {
-            // An older coordinator may have refused any of them, so current states are sent again.
-            return self.outbox.refuse((acked_seq + 1..=welcome.applied_seq).collect()).await;
-        }
-
         let known = welcome.refused.partition_point(|event| event.seq <= acked_seq);
         self.take_refusals(&welcome.refused[known..]).await
     }

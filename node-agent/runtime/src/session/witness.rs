@@ -8,6 +8,7 @@ use millpool_agent_core::environment::Environment;
 use millpool_agent_core::fault::Fault;
 use millpool_agent_core::health::Health;
 use millpool_audit::{Continuity, History};
+use millpool_messages::Message;
 use millpool_proto::v1::audit_service_client::AuditServiceClient;
 use millpool_proto::v1::{GetCheckpointRequest, GetCheckpointResponse};
 use std::convert::Infallible;
@@ -16,7 +17,7 @@ use std::path::{Path, PathBuf};
 use tokio::time::{sleep, timeout};
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::Channel;
-use tonic::{Code, Request, Status};
+use tonic::{Request, Status};
 
 /// Heartbeat intervals between checks: a minute by default.
 const HEARTBEATS_PER_CHECK: u32 = 12;
@@ -38,7 +39,7 @@ pub(super) async fn run(
         plant,
         folder: session.dispatch.folder(),
         health: &session.health,
-        environment: &session.ground,
+        environment: &session.environment,
     };
     let fetch = |since_size| {
         let mut request = Request::new(GetCheckpointRequest { since_size, consistency: None });
@@ -71,8 +72,10 @@ impl Witness<'_> {
         let unusable = self.update(fetch, &mut evidence).await.err().map(|why| {
             Fault::new(
                 UNUSABLE,
-                why,
-                "check the disk, or restore the file from a copy; move it away to start a new one",
+                Message::verbatim(why),
+                Message::verbatim(
+                    "check the disk, or restore the file from a copy; move it away to start a new one",
+                ),
             )
         });
         self.health.set_fault(UNUSABLE, unusable);
@@ -82,7 +85,8 @@ impl Witness<'_> {
                 "send {KEPT} and {REJECTED} from {} to the alliance's auditor; moving both away clears this alarm",
                 self.folder.display()
             );
-            Fault::new(INCONSISTENT, format!("the alliance's audit log contradicts a kept checkpoint: {reason}"), remedy)
+            let message = format!("the alliance's audit log contradicts a kept checkpoint: {reason}");
+            Fault::new(INCONSISTENT, Message::verbatim(message), Message::verbatim(remedy))
         });
         metrics::gauge!("millpool_agent_audit_inconsistent", "plant" => self.plant.to_owned())
             .set(u8::from(alarm.is_some()));
@@ -105,10 +109,6 @@ impl Witness<'_> {
             async move { response.await.map(|response| (response.checkpoint, response.consistency_proof)) }
         });
         match updated.await {
-            // The coordinators have not been upgraded yet.
-            Err(status)
-                if before.is_none()
-                    && matches!(status.code(), Code::Unimplemented | Code::FailedPrecondition) => {}
             Err(status) => {
                 tracing::warn!(plant = self.plant, why = status.message(), "cannot get an audit checkpoint")
             }
@@ -143,7 +143,8 @@ impl Witness<'_> {
             "the alliance was restored from a backup, and its audit log declares a fork; witnessed records lost: {lost}"
         );
         let remedy = "confirm the restore with the operator and check your statement; restarting the agent clears this notice";
-        self.health.set_fault(FORKED, Some(Fault::new(FORKED, message, remedy)));
+        let fault = Fault::new(FORKED, Message::verbatim(message), Message::verbatim(remedy));
+        self.health.set_fault(FORKED, Some(fault));
     }
 
     async fn write(&self, name: &str, text: String) -> Result<(), String> {

@@ -3,7 +3,7 @@
 use super::*;
 use crate::gateways::machines;
 use crate::support::day::public;
-use millpool_node_agent::agent::Adapter;
+use millpool_agent_runtime::protocols::Adapter;
 
 /// The state changes from the interval that starts at `first` to the one that starts at `last`. The intervals were derived
 /// from the recordings by other means, and ignore conditions.
@@ -60,7 +60,7 @@ async fn a_day_whose_availability_is_never_updated_gives_its_91_state_changes() 
     let others: Vec<_> = report.faults.iter().filter(|fault| *fault != unavailable).collect();
     let [fault] = others[..] else { panic!("{report:?}") };
     assert_eq!(fault.code, "availability_not_updated");
-    assert!(fault.remedy.contains(r#"ignore = ["availability"]"#), "{fault}");
+    assert!(fault.remedy.english().contains(r#"ignore = ["availability"]"#), "{fault}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

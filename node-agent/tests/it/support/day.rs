@@ -2,8 +2,9 @@
 
 use super::counterpart::free_port;
 use flate2::read::GzDecoder;
-use millpool_node_agent::clock::{Clock, SCALE_MAX};
-use millpool_node_agent::replay::{self, Replay};
+use millpool_agent_core::clock::{Clock, SCALE_MAX};
+use millpool_agent_mtconnect::replay;
+use millpool_agent_mtconnect::replay::Replay;
 use std::io::Read as _;
 use std::net::SocketAddr;
 use std::path::Path;
@@ -98,7 +99,7 @@ impl Day {
     pub async fn serve(&self, adjust: impl FnOnce(&mut replay::Options)) -> Served {
         let mut options = replay::Options::new(self.device);
         adjust(&mut options);
-        let replay = Replay::new(&self.devices, self.shdr.as_bytes(), options).unwrap();
+        let replay = Replay::new(&self.devices, &self.shdr, options).unwrap();
         // A reserved port, because a test may stop the server and listen there again.
         let listener = TcpListener::bind(("127.0.0.1", free_port())).await.unwrap();
         let address = listener.local_addr().unwrap();

@@ -10,13 +10,13 @@ pub mod plant;
 pub mod recording;
 mod shop_floor;
 
+use millpool_agent_core::clock::Clock;
+use millpool_agent_core::dispatch::Dispatch;
+use millpool_agent_core::environment::Environment;
+use millpool_agent_core::health::Health;
+use millpool_agent_core::outbox::{Entry, Outbox};
+use millpool_agent_runtime::session::{Options, Session, Timing, Token};
 use millpool_metrics::PrometheusHandle;
-use millpool_node_agent::clock::Clock;
-use millpool_node_agent::dispatch::Dispatch;
-use millpool_node_agent::environment::Environment;
-use millpool_node_agent::health::Health;
-use millpool_node_agent::outbox::{Entry, Outbox};
-use millpool_node_agent::session::{Options, Session, Timing, Token};
 use millpool_proto::v1 as wire;
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::agent_message::Body as Up;
@@ -41,7 +41,7 @@ pub const PATIENCE: Duration = Duration::from_secs(90);
 
 /// What the agents of this process count. There is one for all tests.
 pub static METRICS: LazyLock<PrometheusHandle> =
-    LazyLock::new(|| millpool_node_agent::metrics::install(None, &[]).unwrap().prometheus);
+    LazyLock::new(|| millpool_agent_runtime::metrics::install(None, &[]).unwrap().prometheus);
 
 /// What a coordinator has durably.
 #[derive(Default)]
@@ -85,8 +85,6 @@ pub struct Manner {
     pub dislikes: Option<String>,
     /// Has no such machine in the registry, and refuses what is told of it.
     pub lacks: Option<String>,
-    /// Lists no refusals in its Welcome, like the previous release.
-    pub hides_refusals: bool,
     /// The addresses that it names after the Welcome.
     pub addresses: Vec<String>,
     /// Sent to whoever attaches.
@@ -364,17 +362,9 @@ impl AgentService for Coordinator {
         };
         self.touch();
         let (outgoing, stream) = mpsc::channel(64);
-        let lists_refused = !manner.hides_refusals;
-        let refused = self
-            .durable
-            .lock()
-            .unwrap()
-            .refused
-            .get(&outbox_id)
-            .filter(|_| lists_refused)
-            .cloned()
-            .unwrap_or_default();
-        let welcome = wire::Welcome { cluster_id: "test".into(), applied_seq, refused, lists_refused };
+
+        let refused = self.durable.lock().unwrap().refused.get(&outbox_id).cloned().unwrap_or_default();
+        let welcome = wire::Welcome { cluster_id: "test".into(), applied_seq, refused, lists_refused: true };
         outgoing.try_send(Ok(down(Down::Welcome(welcome)))).unwrap();
         if !manner.addresses.is_empty() {
             let named = wire::Coordinators { addresses: manner.addresses.clone() };
@@ -475,7 +465,7 @@ pub fn session(dir: &Path, outbox: &Outbox, coordinators: &[SocketAddr]) -> (Ses
     let session = Session {
         options,
         clock: Clock::default(),
-        ground: Environment::Machine,
+        environment: Environment::Machine,
         outbox: outbox.clone(),
         dispatch: dispatch.clone(),
         health: health.clone(),

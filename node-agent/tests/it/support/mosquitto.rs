@@ -2,9 +2,9 @@
 
 use super::counterpart::free_port;
 use crate::support::PATIENCE;
-use millpool_node_agent::adapter::sparkplug::payload::{Content, Metric, Payload, UINT64};
-use millpool_node_agent::adapter::sparkplug::{Broker, Tls};
-use millpool_node_agent::adapter::{Identity, Password};
+use millpool_agent_core::identity::{Identity, Password};
+use millpool_agent_mqtt::payload::{Content, Metric, Payload, UINT64};
+use millpool_agent_mqtt::{Broker, Tls};
 use rumqttc::{
     AsyncClient, Event, EventLoop, LastWill, MqttOptions, Packet, PublishOptions, QoS, TlsConfiguration,
     Transport,

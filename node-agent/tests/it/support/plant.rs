@@ -1,14 +1,15 @@
 //! Adapter harness with an outbox and a dispatch list, without a coordinator.
 
 use crate::support::PATIENCE;
-use millpool_node_agent::adapter::Shop;
-use millpool_node_agent::adapter::manual_report::{Said, Word, WordError};
-use millpool_node_agent::adapter::shop::Ways;
-use millpool_node_agent::clock::Clock;
-use millpool_node_agent::dispatch::Dispatch;
-use millpool_node_agent::environment::Environment;
-use millpool_node_agent::health::{Health, MachineReport};
-use millpool_node_agent::outbox::{self, BYTES_MAX_DEFAULT, Outbox, OutboxError};
+use millpool_agent_core::clock::Clock;
+use millpool_agent_core::context::AdapterContext;
+use millpool_agent_core::context::AdapterSenders;
+use millpool_agent_core::dispatch::Dispatch;
+use millpool_agent_core::environment::Environment;
+use millpool_agent_core::health::{Health, MachineReport};
+use millpool_agent_core::manual_report::{ManualReport, ReportError, ReportRequest};
+use millpool_agent_core::outbox;
+use millpool_agent_core::outbox::{BYTES_MAX_DEFAULT, Outbox, OutboxError};
 use millpool_proto::v1::{AgentEvent, MachineState, agent_event::What};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -21,14 +22,14 @@ pub struct Plant {
     pub outbox: Outbox,
     pub health: Health,
     pub dispatch: Dispatch,
-    pub ways: Ways,
+    pub ways: AdapterSenders,
     stop: CancellationToken,
     pub running: JoinHandle<()>,
 }
 
 impl Plant {
     /// Starts an adapter on what `dir` holds.
-    pub fn start<R>(dir: &Path, adapter: impl FnOnce(Shop, CancellationToken) -> R) -> Self
+    pub fn start<R>(dir: &Path, adapter: impl FnOnce(AdapterContext, CancellationToken) -> R) -> Self
     where
         R: Future<Output = Result<(), OutboxError>> + Send + 'static,
     {
@@ -36,7 +37,8 @@ impl Plant {
         let outbox = outbox::open(&at, &Environment::Machine).unwrap();
         let health = Health::new("plant", "agent");
         let dispatch = Dispatch::open(dir, "plant", &Environment::Machine).unwrap();
-        let (shop, ways) = Shop::open(Clock::default(), outbox.clone(), dispatch.watch(), health.clone());
+        let (shop, ways) =
+            AdapterContext::open(Clock::default(), outbox.clone(), dispatch.watch(), health.clone());
         let stop = CancellationToken::new();
         let running = adapter(shop, stop.clone());
         let running = tokio::spawn(async move { running.await.unwrap() });
@@ -48,9 +50,9 @@ impl Plant {
     }
 
     /// Says something about a machine, as a person does at the console.
-    pub async fn say(&self, machine: &str, word: Word) -> Result<String, WordError> {
+    pub async fn say(&self, machine: &str, word: ManualReport) -> Result<String, ReportError> {
         let (answer, answered) = oneshot::channel();
-        let said = Said { machine_id: machine.to_owned(), word, answer };
+        let said = ReportRequest { machine_id: machine.to_owned(), word, answer };
         self.ways.words.send(said).await.unwrap();
         tokio::time::timeout(PATIENCE, answered).await.unwrap().unwrap()
     }

@@ -210,24 +210,25 @@ async fn what_is_away_is_asked_less_often_and_what_is_refused_is_no_reason_for_i
     let (_recorder, shown) = counting(&settings(&format!("http://{address}")));
     let mut exporter = shown.exporter.unwrap();
     exporter.collector.every = Duration::from_secs(10);
+    exporter.backoff = exporter.collector.backoff();
     let mut client = exporter.client();
     let mut pauses = Vec::new();
     for _ in 0..6 {
         exporter.export(&mut client).await;
-        pauses.push(exporter.pause().as_secs());
+        pauses.push(exporter.pause.as_secs());
     }
     assert_eq!(pauses, [10, 20, 40, 60, 60, 60]);
     assert!(exporter.said == Said::Away);
-    exporter.failures = u32::MAX;
-    assert_eq!(exporter.pause(), PAUSE_MAX);
+    assert_eq!(exporter.backoff.nth(1_000), Some(PAUSE_MAX));
     exporter.collector.every = Duration::from_secs(600);
-    assert_eq!(exporter.pause().as_secs(), 600);
+    assert_eq!(exporter.collector.backoff().nth(1_000), Some(Duration::from_secs(600)));
+    exporter.collector.every = Duration::from_secs(10);
 
     let collector = Counterpart::default();
     let _listening = collector.listen(address, None).await;
     *collector.takes_some.lock().unwrap() = true;
     exporter.export(&mut client).await;
-    assert!(exporter.said == Said::TakesSome && exporter.failures == 0);
+    assert!(exporter.said == Said::TakesSome && exporter.pause == exporter.collector.every);
     *collector.takes_some.lock().unwrap() = false;
     exporter.export(&mut client).await;
     assert!(exporter.said == Said::Takes);

@@ -58,7 +58,7 @@ fn holds_faults_gaps_and_aborted_runs_support_no_count() {
 #[test]
 fn a_person_must_give_the_number_that_is_asked_for() {
     let (mut tracker, _) = play(&format!("{}, 90", cycles(6, 1, |_| "ends".to_owned())));
-    assert!(tracker.operation_fault().unwrap().message.contains("ends number 6 for a lot of 10"));
+    assert!(tracker.operation_fault().unwrap().message.english().contains("ends number 6 for a lot of 10"));
 
     let mut finish = |good| {
         tracker.finish_by_hand(
@@ -115,7 +115,7 @@ impl Shop {
             What::OperationFinished(done) => Some(format!("{} {:?}", done.pieces_good, done.count_source())),
             _ => None,
         });
-        finished.unwrap_or_else(|| shop.tracker.operation_fault().unwrap().message)
+        finished.unwrap_or_else(|| shop.tracker.operation_fault().unwrap().message.to_string())
     }
 }
 

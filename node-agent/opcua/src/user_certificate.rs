@@ -1,21 +1,13 @@
-//! Opt-in ways to connect to a server: deprecated security policies and user certificates.
+//! X.509 user identities.
 
 use millpool_agent_core::settings::Problems;
 use opcua_client::IdentityToken;
 use opcua_crypto::{PrivateKey, X509};
 use std::path::Path;
 
-/// What a server needs beside its [`crate::Server`] options.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Access {
-    /// Basic256 and Basic128Rsa15 are accepted if the server offers nothing better.
-    pub allow_deprecated: bool,
-    pub user: Option<UserCertificate>,
-}
-
 /// An X.509 user identity.
 #[derive(Clone, PartialEq, Eq)]
-pub(crate) struct UserCertificate {
+pub struct UserCertificate {
     certificate: Vec<u8>,
     key_pem: Vec<u8>,
 }
@@ -28,7 +20,7 @@ impl std::fmt::Debug for UserCertificate {
 
 impl UserCertificate {
     /// Reads and checks `user_cert_file` and `user_key_file`.
-    pub fn read(field: &str, certificate: &Path, key: &Path, problems: &mut Problems) -> Option<Self> {
+    pub(crate) fn read(field: &str, certificate: &Path, key: &Path, problems: &mut Problems) -> Option<Self> {
         let (certificate_field, key_field) =
             (format!("{field}.user_cert_file"), format!("{field}.user_key_file"));
         let user = Self {
@@ -44,7 +36,7 @@ impl UserCertificate {
         Some(user)
     }
 
-    pub fn token(&self) -> Option<IdentityToken> {
+    pub(crate) fn token(&self) -> Option<IdentityToken> {
         let certificate = X509::from_der(&self.certificate).or_else(|_| X509::from_pem(&self.certificate));
         Some(IdentityToken::new_x509(certificate.ok()?, PrivateKey::from_pem(&self.key_pem).ok()?))
     }

@@ -1,3 +1,0 @@
-//! The previous name of `millpool-metrics`.
-
-pub use millpool_metrics::*;
