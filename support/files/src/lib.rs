@@ -1,5 +1,11 @@
 //! Size-limited reading of user-supplied files: settings, certificates, keys, tokens and orders. The limit,
 //! [`BYTES_MAX`], is enforced while reading, because a pipe has no length and a device may have no end.
+//!
+//! [`decode`] turns the bytes of every such file into text.
+
+mod encoding;
+
+pub use encoding::{decode, decode_lossy};
 
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};
@@ -21,17 +27,16 @@ pub fn read_up_to(path: &Path, bytes_max: u64) -> io::Result<Vec<u8>> {
     whole(file, bytes_max)
 }
 
-/// A file's text. Fails as [`read`] does, or with [`ErrorKind::InvalidData`] where it is not UTF-8.
+/// A file's text. Fails as [`read`] does, or with [`ErrorKind::InvalidData`] around the message of [`decode`].
 pub fn text(path: &Path) -> io::Result<String> {
     text_of(File::open(path)?)
 }
 
 /// The text of what stands for a file, such as standard input. Fails as [`text`] does.
 pub fn text_of(source: impl Read) -> io::Result<String> {
-    String::from_utf8(without_bom(whole(source, BYTES_MAX)?)).map_err(|error| {
-        let line = error.as_bytes()[..error.utf8_error().valid_up_to()].split(|byte| *byte == b'\n').count();
-        io::Error::new(ErrorKind::InvalidData, format!("line {line} is not UTF-8; save the file as UTF-8"))
-    })
+    let bytes = bytes_of(source)?;
+    let text = decode(&bytes).map_err(|message| io::Error::new(ErrorKind::InvalidData, message))?;
+    Ok(text.into_owned())
 }
 
 /// The bytes of what stands for a file, such as standard input. Fails as [`read`] does.
@@ -39,7 +44,7 @@ pub fn bytes_of(source: impl Read) -> io::Result<Vec<u8>> {
     whole(source, BYTES_MAX)
 }
 
-/// Windows editors add the mark, which would spoil a token or a PEM header.
+/// Windows editors add the mark, which would spoil a password or a PEM header.
 fn without_bom(bytes: Vec<u8>) -> Vec<u8> {
     bytes.strip_prefix("\u{feff}".as_bytes()).map(<[u8]>::to_vec).unwrap_or(bytes)
 }

@@ -11,3 +11,5 @@ role = { TERM("role", $role) }
 either = { $first } or { $second }
 accepted-session-party = only the buyer who opened the session or the machine’s plant may do this
 accepted-newer-format = the format must be above { $current }, which the cluster writes
+file-encoding = line { $line } is not UTF-8, and the file is not UTF-16, GB18030 or Big5 either; save it as UTF-8
+file-not-text = the file is not text, or is UTF-16 without a byte order mark; save it as UTF-8

@@ -11,3 +11,5 @@ role = { TERM("role", $role) }
 either = { $first }或{ $second }
 accepted-session-party = 只有开启会话的需求方或设备所在的工厂可以执行此操作
 accepted-newer-format = 存储格式应高于集群当前使用的 { $current }
+file-encoding = 第 { $line } 行不是 UTF-8 编码，文件也不是 UTF-16、GB18030 或 Big5 编码，请另存为 UTF-8
+file-not-text = 文件不是文本，或是不带字节顺序标记（BOM）的 UTF-16，请另存为 UTF-8
