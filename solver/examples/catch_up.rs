@@ -76,16 +76,21 @@ fn remedies(instance: &Instance) -> Remedies {
     let mut shifts = Vec::new();
     for (index, machine) in instance.shop.machines.iter().enumerate() {
         let closings = machine.calendar.windows().iter().take(SHIFTS).map(|window| window.1);
-        shifts.extend(closings.map(|from| ExtraShift::new(index, from, from + SHIFT_TICKS, SHIFT_FEN)));
+        shifts.extend(closings.map(|from| ExtraShift {
+            machine: index,
+            from,
+            until: from + SHIFT_TICKS,
+            cost: SHIFT_FEN,
+        }));
     }
 
     let mut subcontracts = Vec::new();
     for (index, job) in instance.jobs.iter().enumerate().step_by(2) {
         let work: Tick = job.ops.iter().map(|op| op.modes[0].duration).sum();
         let cost = PURCHASE_FEN + PURCHASE_FEN_PER_TICK * work;
-        subcontracts.push(Subcontract::new(vec![index], job.release + work + 3 * DAY, cost));
+        subcontracts.push(Subcontract { jobs: vec![index], arrives: job.release + work + 3 * DAY, cost });
     }
-    Remedies::new(shifts, subcontracts)
+    Remedies { shifts, subcontracts }
 }
 
 impl Case {

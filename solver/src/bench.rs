@@ -1,4 +1,4 @@
-//! Single-step entry points into private solver code, for the criterion benchmarks. Not a stable interface.
+//! Single-step entry points into private solver code, for the criterion benchmarks.
 
 use std::time::{Duration, Instant};
 
@@ -28,9 +28,6 @@ pub fn iterations(instance: &Instance) -> impl FnMut() + '_ {
         search.attempt(HALF_WAY);
     }
 }
-
-#[doc(hidden)]
-pub use iterations as tries;
 
 /// One move of the tabu search, from a dispatched start.
 pub fn moves(instance: &Instance) -> impl FnMut() + use<> {

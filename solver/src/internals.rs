@@ -1,4 +1,4 @@
-//! Private parts of the solver, for the tests in `tests/it`. Not a stable interface.
+//! Private parts of the solver, for the tests in `tests/it`.
 //!
 //! A unit test that reached them would make the compiler optimise the solver a second time.
 //! Most functions here forward to private methods of public types.
@@ -26,6 +26,7 @@ use crate::plant::{Groups, Limit, Master, Model, Setups};
 use crate::runtime::{Options, Timer};
 use crate::schedule::{Lines, Occupation};
 
+/// The instance with its objective's weights applied to its costs.
 pub fn weighted(instance: &Instance) -> Result<Instance, Malformed> {
     instance.weighted().map(Cow::into_owned)
 }
@@ -60,42 +61,52 @@ pub fn capacity_bounds(
     Ok(bounds)
 }
 
+/// The last tick at which a job may end.
 pub fn latest_end(instance: &Instance, job: &Job) -> Tick {
     instance.latest_end(job)
 }
 
+/// Whether two families need no changeover between them on a machine, and the same ones to and from all others.
 pub fn interchangeable(shop: &Shop, machine: usize, family: usize, other: usize) -> bool {
     shop.interchangeable(machine, family, other)
 }
 
+/// Changeovers that take no time.
 pub fn free_setups(families: usize) -> SetupMatrix {
     SetupMatrix::free(families)
 }
 
+/// Changeovers that depend only on the family that comes next.
 pub fn sequence_independent(ticks: Vec<Tick>) -> SetupMatrix {
     SetupMatrix::sequence_independent(ticks)
 }
 
+/// The time that an operation takes on a machine.
 pub fn span_of(occupation: &Occupation, machine: usize) -> Span {
     occupation.span(machine)
 }
 
+/// The first gap of a machine, from `gap` on, that may have `least` open ticks.
 pub fn gap_from(lines: &Lines, machine: usize, gap: usize, least: Tick) -> usize {
     lines.gap_from(machine, gap, least)
 }
 
+/// Changes the operations on a machine directly.
 pub fn edit_line(lines: &mut Lines, shop: &Shop, machine: usize, change: impl FnOnce(&mut Vec<Occupation>)) {
     lines.edit(shop, machine, change);
 }
 
+/// The lines with interchangeable operations of zero duration in a fixed order.
 pub fn with_ties_sorted(lines: &Lines) -> Lines {
     lines.with_ties_sorted()
 }
 
+/// A placement as an explanation shows it.
 pub fn outcome_of(placement: &Placement) -> Outcome {
     Outcome::of(placement)
 }
 
+/// The earliest and the cheapest placement of a front.
 pub fn ends_of(front: &[Placement]) -> Option<Ends> {
     Ends::of(front)
 }

@@ -27,7 +27,6 @@
 //! integers, which [`Instance::check`] bounds so that no sum overflows. A seed and an iteration limit give the same result on
 //! every run.
 
-#[doc(hidden)]
 pub mod bench;
 mod bid_prices;
 mod bound;
@@ -37,7 +36,6 @@ mod exact;
 mod explain;
 mod format;
 pub mod generate;
-#[doc(hidden)]
 pub mod internals;
 mod list;
 mod makespan;
@@ -52,7 +50,6 @@ mod solve;
 mod sort;
 mod verify;
 
-#[doc(hidden)]
 pub use bid_prices::{Market, bid_prices};
 pub use bound::{ClassPrices, Prices};
 pub use catch_up::{Bottleneck, CatchUp, ExtraShift, Package, Remedies, Subcontract, catch_up};
@@ -63,17 +60,15 @@ pub use explain::{
     Relaxation, Relaxed, Unexplained, Verdict, Wait, explain,
 };
 pub use format::{
-    INSTANCE_FORMAT, JobShopFile, Layout, gantt, is_json, printable, read_fjs, read_instance, read_json,
-    write_json,
+    JobShopFile, Layout, gantt, is_json, printable, read_fjs, read_instance, read_json, write_json,
 };
 pub use milp::{MilpReport, write_mps};
 pub use model::{
     Assignment, Calendar, During, FEN_MAX, Fen, Fixed, Instance, Job, Link, Machine, Malformed, Mode, Need,
     Objective, Op, Overlap, Pause, Pieces, Placement, Plan, Priced, Problem, Resource, SetupMatrix, Shop,
-    Step, TICK_MAX, Tick,
+    Step, Tick,
 };
 pub use place::{Aim, Cost, place, place_best, place_options};
-#[doc(hidden)]
 pub use place::{TimePrices, place_priced};
 pub use runtime::{Options, Part, Progress, await_stragglers, use_idle_priority};
 pub use schedule::{Key, Lines, Occupation, Refusal};

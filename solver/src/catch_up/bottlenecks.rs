@@ -11,7 +11,6 @@ const NEGLIGIBLE: f64 = 1e-3;
 
 /// Interchangeable machines on which more time would reduce lateness.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Bottleneck {
     /// Their indices, ascending.
     pub machines: Vec<usize>,

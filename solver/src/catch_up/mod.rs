@@ -23,7 +23,6 @@ use simulator::Simulator;
 
 /// The ways to catch up.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct CatchUp {
     /// Up to three packages, cheapest first, each with fewer late jobs than the one before and than today's plan.
     /// The last is the cheapest way found to have the fewest. It buys nothing if replanning alone achieves that.
@@ -36,7 +35,6 @@ pub struct CatchUp {
 
 /// A choice of remedies, with a verified plan that uses them.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Package {
     /// Ascending indices into [`Remedies::shifts`].
     pub shifts: Vec<usize>,

@@ -3,9 +3,8 @@
 use crate::model::{FEN_MAX, Fen, Instance, Malformed, TICK_MAX, Tick, index, within};
 use crate::plant::Supply;
 
-/// Overtime on one machine, which is worked and paid whole.
+/// Overtime on one machine, which is worked and paid whole. It lies in closed time, and may adjoin open windows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ExtraShift {
     /// Index of the machine.
     pub machine: usize,
@@ -17,16 +16,8 @@ pub struct ExtraShift {
     pub cost: Fen,
 }
 
-impl ExtraShift {
-    /// A shift at a time when the machine's calendar is closed. It may adjoin open windows.
-    pub fn new(machine: usize, from: Tick, until: Tick, cost: Fen) -> ExtraShift {
-        ExtraShift { machine, from, until, cost }
-    }
-}
-
 /// A quote for making some jobs elsewhere.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Subcontract {
     /// Indices of the jobs, which then need no machine and wait for no other job.
     pub jobs: Vec<usize>,
@@ -36,16 +27,8 @@ pub struct Subcontract {
     pub cost: Fen,
 }
 
-impl Subcontract {
-    /// A quote for these jobs together.
-    pub fn new(jobs: Vec<usize>, arrives: Tick, cost: Fen) -> Subcontract {
-        Subcontract { jobs, arrives, cost }
-    }
-}
-
-/// The shifts and subcontracts to choose from.
+/// The shifts and subcontracts to choose from. Packages refer to them by their indices.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Remedies {
     /// The possible overtime.
     pub shifts: Vec<ExtraShift>,
@@ -68,11 +51,6 @@ impl Remedy {
 }
 
 impl Remedies {
-    /// The remedies, which packages refer to by their indices.
-    pub fn new(shifts: Vec<ExtraShift>, subcontracts: Vec<Subcontract>) -> Remedies {
-        Remedies { shifts, subcontracts }
-    }
-
     pub(super) fn check(&self, instance: &Instance) -> Result<(), Malformed> {
         for (i, shift) in self.shifts.iter().enumerate() {
             let place = format_args!("shifts[{i}]");

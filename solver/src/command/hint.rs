@@ -29,11 +29,11 @@ impl Hint {
             return Vec::new();
         }
         let count = self.breaches.len();
-        let violations = format!("{} violation{}", grouped(count as i64), if count == 1 { "" } else { "s" });
+        let violations = format!("{} violation{}", grouped(count), if count == 1 { "" } else { "s" });
         let mut lines = vec![format!("the hint has {violations} and will be repaired:")];
         lines.extend(self.breaches.iter().take(TOLD_MAX).map(|breach| format!("  {breach}")));
         if count > TOLD_MAX {
-            lines.push(format!("  and {} more", grouped((count - TOLD_MAX) as i64)));
+            lines.push(format!("  and {} more", grouped(count - TOLD_MAX)));
         }
         lines
     }

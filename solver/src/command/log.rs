@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressState, ProgressStyle};
 use millpool_solver::{Instance, Objective, Options, Plan, Problem, Progress, Solution};
+use num_format::{Locale, ToFormattedString};
 
 /// Most rejection reasons in the log.
 const REASONS_MAX: usize = 10;
@@ -61,10 +62,10 @@ impl Log {
         let machines = instance.shop.machines.len();
         self.line(&format!("millpool-solve {}", env!("CARGO_PKG_VERSION")));
         self.line(&format!("instance    {}", instance.name));
-        let jobs = grouped(instance.jobs.len() as i64);
-        let operations = grouped(operations as i64);
+        let jobs = grouped(instance.jobs.len());
+        let operations = grouped(operations);
         let of_which = match instance.objective.is_makespan() {
-            false => format!(" ({} promised)", grouped(promised as i64)),
+            false => format!(" ({} promised)", grouped(promised)),
             true => String::new(),
         };
         self.line(&format!(
@@ -76,7 +77,7 @@ impl Log {
             weights => format!("objective   {weights}; ticks of {} s", instance.tick_seconds),
         });
         let iterations =
-            options.iterations.map_or(String::new(), |n| format!(" or {} iterations", grouped(n as i64)));
+            options.iterations.map_or(String::new(), |n| format!(" or {} iterations", grouped(n)));
         self.line(&format!(
             "options     threads {}, seed {}, limit {} s{iterations}",
             options.threads,
@@ -114,7 +115,7 @@ impl Log {
             incumbent(p),
             grouped(p.bound),
             gap(p),
-            grouped(p.iterations as i64),
+            grouped(p.iterations),
         ));
     }
 
@@ -147,14 +148,14 @@ impl Log {
             }
         }
         if options.incumbent.is_some() {
-            self.line(&format!("moved       {} operations relative to the hint", grouped(s.moved as i64)));
+            self.line(&format!("moved       {} operations relative to the hint", grouped(s.moved)));
         }
         for (i, row) in s.prices.to_string().lines().enumerate() {
             self.line(&format!("{:<11} {row}", if i == 0 { "hour price" } else { "" }));
         }
         let seconds = s.elapsed.as_secs_f64();
         let rate = (s.iterations as f64 / seconds.max(1e-9)) as i64;
-        self.line(&format!("iterations  {} ({} per second)", grouped(s.iterations as i64), grouped(rate)));
+        self.line(&format!("iterations  {} ({} per second)", grouped(s.iterations), grouped(rate)));
         self.line(&format!("time        {seconds:.2} s"));
     }
 
@@ -187,7 +188,7 @@ impl Log {
 }
 
 fn jobs(plan: &Plan, accepted: usize, late: usize) -> String {
-    let [accepted, rejected, late] = [accepted, plan.rejected.len(), late].map(|n| grouped(n as i64));
+    let [accepted, rejected, late] = [accepted, plan.rejected.len(), late].map(grouped);
     format!("{accepted} accepted, {late} of them late; {rejected} rejected")
 }
 
@@ -219,22 +220,6 @@ fn gap(p: &Progress) -> String {
 }
 
 /// Digits in groups of three.
-pub(crate) fn grouped(n: i64) -> String {
-    let digits = n.unsigned_abs().to_string();
-    let mut out = String::from(if n < 0 { "-" } else { "" });
-    for (i, digit) in digits.chars().enumerate() {
-        if i > 0 && (digits.len() - i).is_multiple_of(3) {
-            out.push(',');
-        }
-        out.push(digit);
-    }
-    out
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn digits_stand_in_groups() {
-        assert_eq!([0, 999, 1000, -1_234_567].map(super::grouped), ["0", "999", "1,000", "-1,234,567"]);
-    }
+pub(crate) fn grouped(n: impl ToFormattedString) -> String {
+    n.to_formatted_string(&Locale::en)
 }

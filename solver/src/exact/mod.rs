@@ -22,7 +22,6 @@ const FREE_OPS_MAX: usize = 250;
 
 /// What is proven about a part of a plan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ProofStatus {
     /// No change to it lowers the objective.
     Optimal,
@@ -38,7 +37,6 @@ pub enum ProofStatus {
 
 /// The result of an exact solve.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Proof {
     /// What is proven.
     pub status: ProofStatus,

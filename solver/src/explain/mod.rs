@@ -195,7 +195,6 @@ pub fn explain(instance: &Instance, plan: &Plan, job: usize) -> Result<Explanati
 
 impl Problem {
     /// The text of `millpool-solve --explain`. With links or overlaps it is the job's critical chain, which names other jobs.
-    #[doc(hidden)]
     pub fn explain(&self, plan: &Plan, job: usize) -> Result<String, Unexplained> {
         if self.is_plain() || job >= self.instance.jobs.len() {
             return Ok(explain(&self.instance, plan, job)?.to_string());

@@ -5,6 +5,9 @@
 
 use std::fmt::Write;
 
+use num_format::{Locale, ToFormattedString as _};
+use quick_xml::escape::escape;
+
 use super::printable::printable;
 use crate::model::{Assignment, Instance, Objective, Plan, Tick};
 use crate::schedule::{Occupation, raw_occupation};
@@ -48,20 +51,12 @@ pub fn gantt(instance: &Instance, plan: &Plan) -> String {
 }
 
 fn escaped(text: &str) -> String {
-    printable(text).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+    escape(printable(text)).into_owned()
 }
 
-/// Digits in groups of three.
+/// Digits in groups of three, with the narrow space that French uses and readers of any language understand.
 fn grouped(n: i64) -> String {
-    let digits = n.abs().to_string();
-    let mut out = String::from(if n < 0 { "-" } else { "" });
-    for (i, digit) in digits.chars().enumerate() {
-        if i > 0 && (digits.len() - i).is_multiple_of(3) {
-            out.push('\u{202f}');
-        }
-        out.push(digit);
-    }
-    out
+    n.to_formatted_string(&Locale::fr)
 }
 
 /// A job's colour. Hues advance by the golden angle and cycle through three shades, so consecutive jobs look distinct.

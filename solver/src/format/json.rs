@@ -19,7 +19,7 @@ use crate::model::{
 const PLACES_MAX: u32 = 64;
 
 /// The value of an instance's `format` field.
-pub const INSTANCE_FORMAT: &str = "alliance-instance/1";
+pub(crate) const INSTANCE_FORMAT: &str = "alliance-instance/1";
 
 #[derive(Serialize, Deserialize)]
 struct WireInstance {
@@ -219,7 +219,6 @@ struct WireAssignment {
 
 /// Parses JSON in which whole numbers may be written as decimals. Only a text that fails the plain parse is rewritten.
 fn parse<T: DeserializeOwned>(text: &str) -> Result<T, Malformed> {
-    let text = text.trim_start_matches('\u{feff}');
     serde_json::from_str(text).or_else(|_| {
         let text = with_integers(text);
         let mut json = serde_json::Deserializer::from_str(&text);
@@ -246,7 +245,7 @@ fn unreadable(error: &serde_json::Error, path: Option<&serde_path_to_error::Path
 
 /// Whether a text is meant as JSON: it begins with a brace.
 pub fn is_json(text: &str) -> bool {
-    text.trim_start_matches('\u{feff}').trim_start().starts_with('{')
+    text.trim_start().starts_with('{')
 }
 
 /// Reads an alliance instance in JSON, or one job shop in any [`crate::Layout`].
@@ -266,7 +265,8 @@ impl Problem {
     /// [`read_json`] with links and overlaps.
     pub fn read_json(text: &str) -> Result<Problem, Malformed> {
         let wire: WireInstance = parse(text)?;
-        let links = wire.links.iter().map(|link| Link::new(link.from, link.to, link.lag)).collect();
+        let links =
+            wire.links.iter().map(|link| Link { from: link.from, to: link.to, lag: link.lag }).collect();
         let overlap =
             |o: &WireOverlap| Overlap::new(o.from, o.pieces, o.batch).with_setups(o.lead, o.next_lead);
         let overlaps = wire.overlaps.iter().map(overlap).collect();

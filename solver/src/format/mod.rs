@@ -8,6 +8,6 @@ mod printable;
 mod text;
 
 pub use job_shop::{JobShopFile, Layout, read_fjs};
-pub use json::{INSTANCE_FORMAT, is_json, read_instance, read_json, write_json};
+pub use json::{is_json, read_instance, read_json, write_json};
 pub(crate) use text::{Clock, DAY, Money, listed};
 pub use {gantt::gantt, printable::printable};

@@ -115,7 +115,7 @@ impl Calendar {
     }
 
     /// Open time over the whole calendar.
-    pub fn open_total(&self) -> Tick {
+    pub(crate) fn open_total(&self) -> Tick {
         *self.open_before.last().unwrap_or(&0)
     }
 
@@ -144,7 +144,7 @@ impl Calendar {
     }
 
     /// Index of the first window that closes after `t` (the one that holds `t`, or the next).
-    pub fn window_from(&self, t: Tick) -> usize {
+    pub(crate) fn window_from(&self, t: Tick) -> usize {
         let bucket = (t.max(0) >> self.shift) as usize;
         let Some(&first) = self.index.get(bucket) else { return self.windows.len() };
         let last = self.index.get(bucket + 1).map_or(self.windows.len(), |&last| last as usize);

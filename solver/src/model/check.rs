@@ -278,7 +278,7 @@ impl Instance {
 
     /// Refuses a promised job's operation that fits no window of any of its machines, even without setup. Only the file
     /// readers call this, because a live plan may contain such an operation after a breakdown.
-    pub fn check_fits(&self) -> Result<(), Malformed> {
+    pub(crate) fn check_fits(&self) -> Result<(), Malformed> {
         for (j, job) in self.jobs.iter().enumerate().filter(|(_, job)| job.rejection_cost.is_none()) {
             for (k, op) in job.ops.iter().enumerate() {
                 let fits = |mode: &Mode| {

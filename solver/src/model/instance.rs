@@ -265,7 +265,7 @@ impl Shop {
     }
 
     /// Fen charged to a budget for a trip.
-    pub fn trip_charge(&self, from: usize, to: usize) -> Fen {
+    pub(crate) fn trip_charge(&self, from: usize, to: usize) -> Fen {
         self.transport_charge.get(from).map_or(self.transport_cost[from][to], |row| row[to])
     }
 

@@ -41,7 +41,7 @@ pub type Tick = i64;
 pub type Fen = i64;
 
 /// No time in an instance lies beyond this tick.
-pub const TICK_MAX: Tick = 1 << 40;
+pub(crate) const TICK_MAX: Tick = 1 << 40;
 /// No single cost in an instance is above this.
 pub const FEN_MAX: Fen = 1 << 50;
 

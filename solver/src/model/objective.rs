@@ -37,7 +37,7 @@ impl Objective {
     /// The tick at which the last operation ends: the classical flexible job shop.
     pub const MAKESPAN: Objective = Objective { cost: 0, tardiness: 0, makespan: 1, ..Objective::COST };
     /// No weight is above this.
-    pub const WEIGHT_MAX: i64 = 1 << 20;
+    pub(crate) const WEIGHT_MAX: i64 = 1 << 20;
 
     /// The objective that counts only rejections.
     fn none() -> Objective {

@@ -8,7 +8,6 @@ use super::calendar::Calendar;
 /// A batch is ready once its share of the first operation's run is done, and arrives after that operation's wait and trip. The
 /// second operation starts after the first batch arrives, and late enough to begin no batch before it arrives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Overlap {
     /// The job and operation that hands on the batches.
     pub from: (usize, usize),

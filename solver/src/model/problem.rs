@@ -12,7 +12,6 @@ const BATCHES_MAX: i64 = 1000;
 
 /// An [`Instance`] with links and overlaps.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Problem {
     /// The shop and its jobs.
     pub instance: Instance,
@@ -32,7 +31,6 @@ impl From<Instance> for Problem {
 
 /// A finish-to-start constraint between two operations. If the job of `from` is rejected, so is the job of `to`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Link {
     /// The job and operation that comes first.
     pub from: (usize, usize),
@@ -40,13 +38,6 @@ pub struct Link {
     pub to: (usize, usize),
     /// Ticks between the end of `from` and the start of `to`. No wait or trip is added.
     pub lag: Tick,
-}
-
-impl Link {
-    /// A link under which `to` starts no sooner than `lag` ticks after `from` ends.
-    pub fn new(from: (usize, usize), to: (usize, usize), lag: Tick) -> Link {
-        Link { from, to, lag }
-    }
 }
 
 impl Problem {

@@ -20,11 +20,14 @@ fn day_plant(routes: &str, dues: &[Tick]) -> Problem {
 
 /// Four more ticks on the first machine, on as many days as there are costs.
 fn evenings(costs: &[Fen]) -> Vec<ExtraShift> {
-    (0..).zip(costs).map(|(day, &cost)| ExtraShift::new(0, 24 * day + 8, 24 * day + 12, cost)).collect()
+    (0..)
+        .zip(costs)
+        .map(|(day, &cost)| ExtraShift { machine: 0, from: 24 * day + 8, until: 24 * day + 12, cost })
+        .collect()
 }
 
 fn complete(problem: &Problem, shifts: Vec<ExtraShift>, subcontracts: Vec<Subcontract>) -> Option<Package> {
-    let mut found = catch_up(problem, &Remedies::new(shifts, subcontracts), &counted(200)).unwrap();
+    let mut found = catch_up(problem, &Remedies { shifts, subcontracts }, &counted(200)).unwrap();
     assert_eq!(found.solver_errors, Vec::<String>::new());
     found.packages.pop()
 }
@@ -48,8 +51,12 @@ fn free_shifts_are_taken_only_as_needed() {
 fn the_cheaper_of_a_purchase_and_overtime_wins() {
     let problem = day_plant("2 1 1\n1 1 1 6\n1 1 1 6", &[12, 12]);
     for (quote, cost) in [(99, 99), (101, 100)] {
-        let package =
-            complete(&problem, evenings(&[100]), vec![Subcontract::new(vec![0], 10, quote)]).unwrap();
+        let package = complete(
+            &problem,
+            evenings(&[100]),
+            vec![Subcontract { jobs: vec![0], arrives: 10, cost: quote }],
+        )
+        .unwrap();
         assert_eq!((package.cost, package.late_jobs), (cost, vec![]));
     }
 }
@@ -57,8 +64,11 @@ fn the_cheaper_of_a_purchase_and_overtime_wins() {
 #[test]
 fn an_assembly_waits_for_its_bought_component() {
     let mut problem = day_plant("2 2\n2 1 1 40 1 1 9\n1 1 2 3", &[900, 32]);
-    problem.links.push(Link::new((0, 1), (1, 0), 2));
-    let quotes = vec![Subcontract::new(vec![0], 30, 10), Subcontract::new(vec![0], 25, 500)];
+    problem.links.push(Link { from: (0, 1), to: (1, 0), lag: 2 });
+    let quotes = vec![
+        Subcontract { jobs: vec![0], arrives: 30, cost: 10 },
+        Subcontract { jobs: vec![0], arrives: 25, cost: 500 },
+    ];
     let package = complete(&problem, vec![], quotes).unwrap();
 
     assert_eq!(package.subcontracts, [1]);
@@ -93,12 +103,20 @@ fn the_overloaded_machine_is_the_first_bottleneck() {
 fn bad_remedies_are_named_and_a_cancelled_run_ends() {
     let problem = day_plant("1 1\n1 1 1 30", &[60]);
     for (shifts, subcontracts, error) in [
-        (vec![ExtraShift::new(1, 8, 12, 1)], vec![], "shifts[0]: machine 1 does not exist"),
-        (vec![ExtraShift::new(0, 8, 8, 1)], vec![], "shifts[0]: until is 8"),
-        (vec![], vec![Subcontract::new(vec![3], 5, 1)], "subcontracts[0]: job 3 does not exist"),
-        (vec![], vec![Subcontract::new(vec![0], 5, -1)], "subcontracts[0]: cost is -1"),
+        (
+            vec![ExtraShift { machine: 1, from: 8, until: 12, cost: 1 }],
+            vec![],
+            "shifts[0]: machine 1 does not exist",
+        ),
+        (vec![ExtraShift { machine: 0, from: 8, until: 8, cost: 1 }], vec![], "shifts[0]: until is 8"),
+        (
+            vec![],
+            vec![Subcontract { jobs: vec![3], arrives: 5, cost: 1 }],
+            "subcontracts[0]: job 3 does not exist",
+        ),
+        (vec![], vec![Subcontract { jobs: vec![0], arrives: 5, cost: -1 }], "subcontracts[0]: cost is -1"),
     ] {
-        let refusal = catch_up(&problem, &Remedies::new(shifts, subcontracts), &counted(1)).unwrap_err();
+        let refusal = catch_up(&problem, &Remedies { shifts, subcontracts }, &counted(1)).unwrap_err();
         assert!(refusal.to_string().contains(error), "{refusal}");
     }
 
@@ -111,16 +129,21 @@ fn random_remedies(instance: &Instance, random: &mut Random) -> Remedies {
     let mut remedies = Remedies::default();
     for (index, machine) in instance.shop.machines.iter().enumerate() {
         for pair in machine.calendar.windows().windows(2).take(2) {
-            remedies.shifts.push(ExtraShift::new(index, pair[0].1, pair[1].0, random.below(50) as Fen));
+            remedies.shifts.push(ExtraShift {
+                machine: index,
+                from: pair[0].1,
+                until: pair[1].0,
+                cost: random.below(50) as Fen,
+            });
         }
     }
     for job in 1..instance.jobs.len() {
         let jobs = (job - random.below(2)..=job).collect();
-        remedies.subcontracts.push(Subcontract::new(
+        remedies.subcontracts.push(Subcontract {
             jobs,
-            random.below(15) as Tick,
-            random.below(200) as Fen,
-        ));
+            arrives: random.below(15) as Tick,
+            cost: random.below(200) as Fen,
+        });
     }
     remedies
 }

@@ -35,7 +35,7 @@ fn problem(seed: u64, jobs: usize, horizon: Tick) -> Problem {
     while problem.links.len() < jobs / 2 {
         let [from, to] =
             [r.below(jobs), r.below(jobs)].map(|j| (j, r.below(problem.instance.jobs[j].ops.len())));
-        problem.links.push(Link::new(from, to, r.below(3) as Tick));
+        problem.links.push(Link { from, to, lag: r.below(3) as Tick });
         if problem.check().is_err() {
             problem.links.pop();
         }

@@ -25,7 +25,11 @@ pub(crate) fn random_plant(seed: u64, jobs: usize, horizon: Tick) -> Problem {
             problem.overlaps.pop();
         }
 
-        problem.links.push(Link::new((random.below(count), random.below(2)), (job, 0), ticks(random, 3)));
+        problem.links.push(Link {
+            from: (random.below(count), random.below(2)),
+            to: (job, 0),
+            lag: ticks(random, 3),
+        });
         if random.chance(0.3) || problem.check().is_err() {
             problem.links.pop();
         }

@@ -51,7 +51,7 @@ fn a_faster_step_starts_late_enough_never_to_wait() {
 fn a_heavy_job_pulls_what_it_waits_for_ahead_of_overdue_work() {
     let mut problem = plant("3 2\n1 1 1 10\n1 1 1 50\n1 1 2 1", &[-100, 1000, 56]);
     problem.instance.jobs[2].tardiness_weight = 1_000_000;
-    problem.links.push(Link::new((1, 0), (2, 0), 5));
+    problem.links.push(Link { from: (1, 0), to: (2, 0), lag: 5 });
     assert_eq!(starts(&solved(&problem, None)), [50, 0, 55]);
 }
 
@@ -75,7 +75,7 @@ fn a_gain_on_one_machine_changes_nothing_on_another() {
 fn queue_of(jobs: usize) -> Problem {
     let routes: String = (0..jobs).map(|j| format!("1 1 1 {}\n", 5 + j * 7 % 23)).collect();
     let mut problem = plant(&format!("{jobs} 1 1\n{routes}"), &vec![0; jobs]);
-    problem.links = (0..jobs / 2).map(|j| Link::new((2 * j, 0), (2 * j + 1, 0), 0)).collect();
+    problem.links = (0..jobs / 2).map(|j| Link { from: (2 * j, 0), to: (2 * j + 1, 0), lag: 0 }).collect();
     problem
 }
 
@@ -110,7 +110,7 @@ fn a_deadline_that_links_rule_out_is_a_proven_conflict() {
 #[test]
 fn links_and_overlaps_read_back_and_bad_ones_are_named() {
     let mut good = plant("3 1 1\n2 1 1 5 1 1 5\n1 1 1 5\n1 1 1 5", &[]);
-    good.links = vec![Link::new((0, 1), (2, 0), 3)];
+    good.links = vec![Link { from: (0, 1), to: (2, 0), lag: 3 }];
     good.overlaps = vec![Overlap::new((0, 0), 9, 4).with_setups(1, 2)];
     let text = good.write_json();
     let read = Problem::read_json(&text).unwrap();

@@ -44,7 +44,7 @@ pub(super) fn read(section: &Section<'_>) -> Result<(Routes, Vec<Link>), Malform
     if let Some(row) = body.get(arc_count + count) {
         return Err(row.error(format!("\"{}\" follows the last operation", row.tokens[0])));
     }
-    let links = arcs.into_iter().map(|(from, to)| Link::new(keys[from], keys[to], 0)).collect();
+    let links = arcs.into_iter().map(|(from, to)| Link { from: keys[from], to: keys[to], lag: 0 }).collect();
     Ok((Routes { jobs, machines: 0..machines }, links))
 }
 

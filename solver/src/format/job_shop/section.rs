@@ -76,8 +76,8 @@ impl Section<'_> {
 }
 
 fn rows(text: &str) -> impl Iterator<Item = Row<'_>> {
-    // A byte order mark, and the end-of-file character of DOS.
-    let text = text.trim_start_matches('\u{feff}').trim_end_matches('\u{1a}');
+    // The end-of-file character of DOS.
+    let text = text.trim_end_matches('\u{1a}');
     let lines = text.lines().flat_map(|line| line.trim_end_matches('\r').split('\r'));
     lines.enumerate().filter_map(|(i, line)| {
         let content = line.split('#').next()?.split("//").next()?;

@@ -34,7 +34,7 @@ fn every_layout_gives_the_same_shop() {
         ("2 3\n3 0 2\n4 2 5\n1 2 3\n3 1 2\n", "1"),
         ("2 3\n3 0 2\n4 2 5\n0 1 2\n2 0 1\n", "0"),
     ] {
-        let windows = format!("\u{feff}{}\u{1a}", text.replace('\n', "\r\n"));
+        let windows = format!("{}\u{1a}", text.replace('\n', "\r\n"));
         for text in [text, &windows, &text.replace('\n', "\r"), &text.replace(' ', "\t")] {
             let read = read_instance("shop", text).unwrap_or_else(|error| panic!("{text:?}: {error}"));
             assert_eq!((&read.jobs, &*read.shop.machines[0].id), (&want.jobs, first_machine), "{text:?}");
@@ -103,7 +103,7 @@ fn every_number_may_be_a_whole_decimal() {
     }
     let mut value: Value = serde_json::from_str(ALLIANCE).unwrap();
     to_floats(&mut value);
-    assert_eq!(read_instance("x", &format!("\u{feff}{value}")).unwrap(), read_json(ALLIANCE).unwrap());
+    assert_eq!(read_instance("x", &value.to_string()).unwrap(), read_json(ALLIANCE).unwrap());
     value["jobs"][3]["due"] = json!(60.5);
     let text = value.to_string();
     let error = read_json(&text).unwrap_err();
