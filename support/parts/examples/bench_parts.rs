@@ -42,7 +42,7 @@ fn million_blocks() -> [Figure; 2] {
             .unwrap();
     }
     let (file, began) = (format!("{} MB, generated", text.len() / 1_000_000), Instant::now());
-    let estimate = nc::estimate(&File::new("", text), &[], None, &mut |_| {}).unwrap();
+    let estimate = nc::estimate(&File::new("", text), &[], nc::Reading::default(), &mut |_| {}).unwrap();
     let seconds = began.elapsed().as_secs_f64();
     assert!(estimate.blocks > 1_000_000 && !estimate.incomplete);
     let status = std::fs::read_to_string("/proc/self/status").unwrap();

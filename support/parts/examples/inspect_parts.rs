@@ -13,7 +13,7 @@ fn main() -> std::io::Result<()> {
         let findings = if file.is_step() {
             step::measure(file, &mut |_| {}).map(|model| json!(model))
         } else {
-            nc::estimate(file, &files, None, &mut |_| {}).map(|estimate| json!(estimate))
+            nc::estimate(file, &files, nc::Reading::default(), &mut |_| {}).map(|estimate| json!(estimate))
         };
 
         println!("{}", findings.unwrap_or_else(|error| json!({ "error": error.to_string() })));

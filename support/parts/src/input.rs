@@ -1,6 +1,5 @@
-//! Input files and their encodings.
+//! Input files.
 
-use encoding_rs::{Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
 use millpool_messages::{Message, msg};
 use std::borrow::Cow;
 
@@ -11,23 +10,27 @@ pub const FILE_BYTES_MAX: u64 = 100 << 20;
 #[derive(Clone, Debug)]
 pub struct File {
     pub(crate) name: String,
+    /// An archive, or else text in UTF-8.
     pub(crate) bytes: Vec<u8>,
 }
 
 impl File {
-    /// Takes text in UTF-8, UTF-16 or GB18030. Subprogram calls are matched against the name, which has no folder.
-    pub fn new(name: impl Into<String>, mut bytes: Vec<u8>) -> Self {
-        let unmarked = match bytes[..] {
-            [1..=127, 0, 1..=127, 0, ..] => Some((UTF_16LE, 0)),
-            [0, 1..=127, 0, 1..=127, ..] => Some((UTF_16BE, 0)),
-            _ => None,
-        };
-        match Encoding::for_bom(&bytes).or(unmarked) {
-            Some((encoding, mark)) if encoding == UTF_8 => drop(bytes.drain(..mark)),
-            Some((encoding, _)) => bytes = encoding.decode(&bytes).0.into_owned().into_bytes(),
-            None => {}
+    /// Takes an archive, or text in any encoding. Subprogram calls are matched against the name, which has no folder.
+    pub fn new(name: impl Into<String>, bytes: Vec<u8>) -> Self {
+        let mut file = File { name: name.into(), bytes };
+        if file.is_archive() {
+            return file;
         }
-        File { name: name.into(), bytes }
+
+        match millpool_files::decode_lossy(&file.bytes) {
+            // A large file that is already plain UTF-8 is not copied.
+            Cow::Borrowed(text) if text.len() == file.bytes.len() => {}
+            text => file.bytes = text.into_owned().into_bytes(),
+        }
+
+        // Tapes and serial transfers are padded with zero bytes, which a control ignores.
+        file.bytes.retain(|byte| *byte != 0);
+        file
     }
 
     /// Whether the content is STEP or an archive, which only STEP may come in, whatever the name.
@@ -36,7 +39,6 @@ impl File {
     }
 
     /// Whether the content is in zip or gzip format.
-    #[doc(hidden)]
     pub fn is_archive(&self) -> bool {
         matches!(self.bytes[..], [b'P', b'K', 3, 4, ..] | [0x1f, 0x8b, ..])
     }
@@ -66,13 +68,9 @@ pub fn check_length(bytes: u64) -> Result<(), Message> {
     ))
 }
 
-pub(crate) fn decode(bytes: &[u8]) -> Cow<'_, str> {
-    str::from_utf8(bytes).map_or_else(|_| GB18030.decode_without_bom_handling(bytes).0, Cow::Borrowed)
-}
-
 /// The start of a text from a file, without control characters, for quoting.
 pub(crate) fn excerpt(bytes: &[u8]) -> String {
-    decode(bytes).trim().chars().filter(|c| !c.is_control()).take(60).collect()
+    String::from_utf8_lossy(bytes).trim().chars().filter(|c| !c.is_control()).take(60).collect()
 }
 
 pub(crate) fn contains(text: &[u8], part: &[u8]) -> bool {

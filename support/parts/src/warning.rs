@@ -5,7 +5,6 @@ use serde::Serialize;
 
 /// Something that was left out or assumed.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Warning {
     /// The name of the file.
     pub file: String,

@@ -15,7 +15,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 /// The processor time that a worker may use, seconds.
 pub const CPU_MAX_S: u64 = 60;
 /// The memory that a worker may use, unless a control group leaves it less.
-pub const MEMORY_BYTES_MAX: u64 = 1536 << 20;
+const MEMORY_BYTES_MAX: u64 = 1536 << 20;
 /// A worker gets at most a quarter of its control group's memory, so a server's two workers leave it half.
 const GROUP_MEMORY_DIVISOR: u64 = 4;
 const ARGUMENT: &str = "inspection-worker";
@@ -43,28 +43,20 @@ pub fn command() -> Option<Command> {
     CAN_START.load(Ordering::Relaxed).then_some(command)
 }
 
-/// The line that precedes a file's content.
-pub fn header(name: &str, bytes: u64) -> String {
-    format!("{}\n", json!([name, bytes]))
-}
-
-/// The same for a program, with the choices of how to read it.
-#[doc(hidden)]
-pub fn header_as(name: &str, bytes: u64, reading: nc::Reading) -> String {
+/// The line that precedes a file's content. Only a program has use for the `reading`.
+pub fn header(name: &str, bytes: u64, reading: nc::Reading) -> String {
     format!("{}\n", json!([name, bytes, reading]))
 }
 
 #[derive(serde::Deserialize)]
-struct Header(String, u64, #[serde(default)] nc::Reading);
+struct Header(String, u64, nc::Reading);
 
 /// The memory that a worker of this process may use. Kubernetes ends the whole container when it runs out of memory.
-#[doc(hidden)]
 pub fn memory_bytes_max() -> u64 {
     memory_bytes_max_under(Path::new("/"))
 }
 
 /// The same, with another root of the file system.
-#[doc(hidden)]
 pub fn memory_bytes_max_under(root: &Path) -> u64 {
     cgroup::memory_limit(root)
         .map_or(MEMORY_BYTES_MAX, |limit| MEMORY_BYTES_MAX.min(limit / GROUP_MEMORY_DIVISOR))
@@ -127,7 +119,7 @@ fn finding(files: &[File], index: usize, reading: nc::Reading, progress: Progres
         step::measure(file, progress)
             .map(|model| json!({ "file": file.name, "model": model, "preview": model.preview }))
     } else {
-        nc::estimate_as(file, files, reading, progress)
+        nc::estimate(file, files, reading, progress)
             .map(|program| json!({ "file": file.name, "program": program }))
     };
     found.unwrap_or_else(|error| json!({ "file": file.name, "error": Warning::new(&file.name, None, error) }))

@@ -39,21 +39,11 @@ use interpreter::Interpreter;
 use millpool_messages::{Message, msg};
 use survey::Survey;
 
-/// Runs `program` without a machine. Subprograms are looked for in it and then in `library`. The kind of machine is guessed unless
-/// it is given.
+/// Runs `program` without a machine. Subprograms are looked for in it and then in `library`. What `reading` leaves open is
+/// guessed.
 ///
 /// Whatever cannot be followed is skipped with a warning. It is an error only if the file is no program at all.
 pub fn estimate(
-    program: &File,
-    library: &[File],
-    machine: Option<MachineKind>,
-    progress: Progress,
-) -> Result<Estimate, Message> {
-    estimate_as(program, library, Reading { machine, ..Reading::default() }, progress)
-}
-
-/// The same as [`estimate`], with the control and the unit open to choice too.
-pub fn estimate_as(
     program: &File,
     library: &[File],
     reading: Reading,

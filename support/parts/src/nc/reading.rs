@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 
 /// The unit of a program's coordinates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Unit {
     /// Millimetres, until the program states a unit.
     Millimetre,
@@ -19,7 +18,6 @@ pub enum Unit {
 
 /// How to read a program. Whatever is not given is guessed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Reading {
     /// The family of the control.
     pub dialect: Option<Dialect>,
@@ -42,7 +40,6 @@ const UNITS: &[(&str, Unit)] = &[("mm", Unit::Millimetre), ("inch", Unit::Inch),
 
 impl Reading {
     /// Parses the names that the HTTP API uses. An empty name is no choice.
-    #[doc(hidden)]
     pub fn parse(control: &str, machine: &str, unit: &str) -> Result<Self, Message> {
         Ok(Reading {
             dialect: choice("control", control, CONTROLS)?,

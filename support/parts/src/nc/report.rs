@@ -8,7 +8,6 @@ use std::fmt;
 /// A family of controls.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum Dialect {
     /// Fanuc, Haas and compatible controls.
     #[default]
@@ -41,7 +40,6 @@ impl Dialect {
 /// The kind of machine that a program is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum MachineKind {
     /// A mill or machining centre.
     Mill,
@@ -52,7 +50,6 @@ pub enum MachineKind {
 /// A tool as the program calls it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
-#[non_exhaustive]
 pub enum Tool {
     /// By number, without a lathe's offset digits.
     Number(u32),
@@ -71,7 +68,6 @@ impl fmt::Display for Tool {
 
 /// The parts of an uncalibrated cycle time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Times {
     /// Length over programmed feed, or the time that the rotary axes need if that is longer.
     pub feed_s: f64,
@@ -119,7 +115,6 @@ impl Times {
 
 /// What one run of a program takes, without loading and setup.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Estimate {
     /// How the program was read.
     pub dialect: Dialect,
@@ -144,7 +139,6 @@ pub struct Estimate {
     /// The extent of the feed moves along X, Y and Z. A lathe's X is radial.
     pub travel_mm: [f64; 3],
     /// That extent suggests a wrong unit.
-    #[doc(hidden)]
     pub travel_implausible: bool,
     /// The number of blocks that were run.
     pub blocks: u64,

@@ -1,12 +1,11 @@
 //! The blocks of a program's files, without comments, and searches among them.
 //!
-//! Files stay bytes: no byte of a UTF-8 or GB18030 character equals a parenthesis, a semicolon or a line end.
+//! Files stay bytes: no byte of a longer UTF-8 character equals a parenthesis, a semicolon or a line end.
 
 use super::continuation::Continuation;
 use super::fault::{BLOCK_BYTES_MAX, Fault, Result, STEPS_MAX};
 use super::report::Dialect;
 use crate::File;
-use crate::input::decode;
 use std::collections::HashMap;
 
 /// The start of a block.
@@ -83,7 +82,10 @@ impl<'a> Source<'a> {
                 '−' => '-',
                 _ => c,
             };
-            self.clean(decode(&rest[..end]).chars().map(narrow).collect::<String>().as_bytes(), text);
+            self.clean(
+                String::from_utf8_lossy(&rest[..end]).chars().map(narrow).collect::<String>().as_bytes(),
+                text,
+            );
         }
         let line_end = match rest[end..] {
             // A Fanuc control punches LF CR CR.

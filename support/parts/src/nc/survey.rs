@@ -5,7 +5,7 @@ use super::reading::Reading;
 use super::report::{Dialect, MachineKind};
 use super::source::{Cursor, Source, numbered, statement};
 use crate::File;
-use crate::input::{contains, decode};
+use crate::input::contains;
 use millpool_messages::{Message, msg};
 
 const BLOCKS: usize = 5000;
@@ -160,7 +160,7 @@ pub(super) fn of(file: &File, subprograms: &[&File], reading: Reading) -> Option
 
 fn named_maker(head: &[u8]) -> Option<(Dialect, u32)> {
     head.split(|byte| *byte == b'\n').zip(0..10).find_map(|(text, line)| {
-        let text = decode(text).to_ascii_uppercase();
+        let text = String::from_utf8_lossy(text).to_ascii_uppercase();
         let is_named = |name: &str| {
             text.split_once(name)
                 .is_some_and(|(before, _)| !before.ends_with(|c: char| c.is_ascii_alphabetic()))

@@ -17,7 +17,6 @@ type Point = [f64; 2];
 
 /// A cylinder.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Bar {
     /// Its diameter.
     pub diameter_mm: f64,

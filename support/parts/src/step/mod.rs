@@ -30,7 +30,6 @@ const DOUBT_MAX: f64 = 0.005;
 
 /// The measurements of all solids in a file together.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct Model {
     /// The number of solids, counting every instance.
     pub solids: usize,
@@ -55,7 +54,6 @@ pub struct Model {
 
 /// Raw material in whole millimetres.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Stock {
     /// Length, width and height. A bar's last two are its diameter.
     pub size_mm: [f64; 3],

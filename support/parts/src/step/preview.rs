@@ -10,7 +10,6 @@ const VERTICES_MAX: usize = 40_000;
 
 /// An indexed mesh. In JSON, each list is little-endian 16-bit integers in Base64.
 #[derive(Clone, Debug, Default, Serialize)]
-#[non_exhaustive]
 pub struct Preview {
     /// Vertices, scaled so that the longest side spans 0 to 65,535.
     #[serde(serialize_with = "packed")]

@@ -1,14 +1,11 @@
 //! Parses STEP text, including the standard's short entity names and strings that an exporter did not escape.
 
-use crate::input::decode;
 use stepmesh::Error;
 use stepmesh::p21::{self, Exchange};
 
 pub(super) fn parse(bytes: &[u8]) -> Result<Exchange, Error> {
-    // The second byte of a GB18030 character can be a backslash, which starts an escape.
-    let text = decode(bytes);
     let mut exchange =
-        p21::parse(text.as_bytes()).or_else(|error| p21::parse(repaired(&text).ok_or(error)?.as_bytes()))?;
+        p21::parse(bytes).or_else(|error| p21::parse(repaired(bytes).ok_or(error)?.as_bytes()))?;
     for record in exchange.entities.values_mut().flat_map(|entity| &mut entity.records) {
         if let Some(name) = long_name(&record.name) {
             record.name = name.into();
@@ -18,8 +15,8 @@ pub(super) fn parse(bytes: &[u8]) -> Result<Exchange, Error> {
 }
 
 /// The text without its header and its escapes, which hold only names and paths. Lines keep their numbers.
-fn repaired(text: &str) -> Option<String> {
-    let (header, data) = text.split_once("ENDSEC")?;
+fn repaired(bytes: &[u8]) -> Option<String> {
+    let (header, data) = str::from_utf8(bytes).ok()?.split_once("ENDSEC")?;
     let lines = "\n".repeat(header.matches('\n').count());
     Some(format!("ISO-10303-21;HEADER;{lines}ENDSEC{}", data.replace('\\', "/")))
 }

@@ -5,7 +5,8 @@ use millpool_parts::nc::{self, Dialect, Estimate, MachineKind, Tool};
 use std::f64::consts::PI;
 
 pub fn run(text: &str) -> Estimate {
-    nc::estimate(&File::new("main", text.replace('|', "\n").into()), &[], None, &mut |_| {}).expect(text)
+    nc::estimate(&File::new("main", text.replace('|', "\n").into()), &[], nc::Reading::default(), &mut |_| {})
+        .expect(text)
 }
 
 pub fn check(start: &str, figure: fn(&Estimate) -> f64, cases: &[(&str, f64)]) {
@@ -74,7 +75,7 @@ fn subprograms_and_macros() {
         ],
     );
     let files = [File::new("a", b"G1 F9\nM98 P12".into()), File::new("O0012.nc", b"X7".into())];
-    let estimate = nc::estimate(&files[0], &files, None, &mut |_| {}).unwrap();
+    let estimate = nc::estimate(&files[0], &files, nc::Reading::default(), &mut |_| {}).unwrap();
     assert_eq!((estimate.feed_length_mm, estimate.subprograms), (7.0, vec!["O0012.nc".to_owned()]));
 }
 

@@ -54,6 +54,10 @@ fn spelling_does_not_matter() {
     for bytes in [
         gb18030(&plain),
         gb18030(&plain.replace('(', "（").replace(')', "）").replace('X', "Ｘ")),
+        encoding_rs::BIG5.encode(&plain).0.into_owned(),
+        encoding_rs::WINDOWS_1252.encode(&plain.replace("支架 誠", "45° Ø.128")).0.into_owned(),
+        format!("{0}{plain}{0}", "\0".repeat(100)).into(),
+        plain.replace("支架 誠", "BRACKET").encode_utf16().flat_map(u16::to_le_bytes).collect(),
         format!("\u{feff}{plain}").into(),
         format!("\u{feff}{plain}").encode_utf16().flat_map(u16::to_le_bytes).collect(),
         plain.to_lowercase().replace(' ', "").into(),
@@ -61,7 +65,10 @@ fn spelling_does_not_matter() {
         plain.replace('\n', " ; 备注 Z9\r\n").into(),
         plain.replace("\nG", ";G").replace('\n', ";\n").into(),
     ] {
-        assert_eq!(nc::estimate(&File::new("O1001", bytes), &[], None, &mut |_| {}), Ok(run(&plain)));
+        assert_eq!(
+            nc::estimate(&File::new("O1001", bytes), &[], nc::Reading::default(), &mut |_| {}),
+            Ok(run(&plain))
+        );
     }
 }
 
@@ -73,7 +80,9 @@ fn other_files_are_refused() {
         (b"%PDF-1.7\nG1", "nc-no-program"),
     ] {
         assert_eq!(
-            nc::estimate(&File::new("a.nc", bytes.into()), &[], None, &mut |_| {}).unwrap_err().id(),
+            nc::estimate(&File::new("a.nc", bytes.into()), &[], nc::Reading::default(), &mut |_| {})
+                .unwrap_err()
+                .id(),
             id
         );
     }

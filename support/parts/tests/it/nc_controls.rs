@@ -13,7 +13,7 @@ pub fn seconds(start: &str, cases: &[(&str, f64)]) {
 
 pub fn run_as(text: &str, control: &str, unit: &str) -> Estimate {
     let file = File::new("main", text.replace('|', "\n").into());
-    nc::estimate_as(&file, &[], Reading::parse(control, "", unit).unwrap(), &mut |_| {}).unwrap()
+    nc::estimate(&file, &[], Reading::parse(control, "", unit).unwrap(), &mut |_| {}).unwrap()
 }
 
 pub fn ids(estimate: &Estimate) -> Vec<&str> {
@@ -274,7 +274,7 @@ fn implausible_times_are_incomplete() {
 
 #[test]
 fn a_worker_follows_the_choices() {
-    let input = worker::header_as("a", 9, Reading::parse("", "", "inch").unwrap()) + "G1 Y1 F20";
+    let input = worker::header("a", 9, Reading::parse("", "", "inch").unwrap()) + "G1 Y1 F20";
     let mut output = Vec::new();
     worker::serve(input.as_bytes(), &mut output).unwrap();
     let result: serde_json::Value = serde_json::from_slice(&output).unwrap();

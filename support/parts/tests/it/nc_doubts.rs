@@ -30,7 +30,9 @@ fn only_a_called_subprogram_shows_the_machine() {
     for (main, machine, length) in
         [("G90\nL20", MachineKind::Lathe, 140.0), ("G1 X50 F900", MachineKind::Mill, 50.0)]
     {
-        let estimate = nc::estimate(&File::new("a.mpf", main.into()), &library, None, &mut |_| {}).unwrap();
+        let estimate =
+            nc::estimate(&File::new("a.mpf", main.into()), &library, nc::Reading::default(), &mut |_| {})
+                .unwrap();
         assert_eq!((estimate.machine, estimate.feed_length_mm), (machine, length));
     }
 }
@@ -63,7 +65,9 @@ fn a_c_axis_is_a_lathes_or_the_guess_is_doubted() {
     }
 
     let file = File::new("main", flat.replace('|', "\n").into());
-    let chosen = nc::estimate(&file, &[], Some(Mill), &mut |_| {}).unwrap();
+    let chosen =
+        nc::estimate(&file, &[], nc::Reading { machine: Some(Mill), ..Default::default() }, &mut |_| {})
+            .unwrap();
     assert!(!ids(&chosen).contains(&"nc-c-axis"));
 }
 

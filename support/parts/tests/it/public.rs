@@ -41,7 +41,8 @@ pub fn programs(data: &Path) -> Vec<Figure> {
     let mut add =
         |what, file: &str, value, target| figures.push(Figure { what, file: file.into(), value, target });
     for (name, bytes, expected) in cases(data, "nc") {
-        let estimate = nc::estimate(&File::new("program", bytes), &[], None, &mut |_| {}).unwrap();
+        let estimate =
+            nc::estimate(&File::new("program", bytes), &[], nc::Reading::default(), &mut |_| {}).unwrap();
         assert!(!estimate.incomplete, "{name}: {:?}", estimate.warnings);
         let json = serde_json::json!(estimate);
         for (field, label) in expected["model_labelled"].as_object().unwrap() {

@@ -117,8 +117,10 @@ fn damage_is_named() {
 #[test]
 fn a_worker_reports_progress_and_then_every_file() {
     let files = [("a.nc", "G1 X9 F90"), ("b", TUBE), ("c.nc", "?")];
-    let (input, mut output) =
-        (files.map(|(name, text)| worker::header(name, text.len() as u64) + text).concat(), Vec::new());
+    let (input, mut output) = (
+        files.map(|(name, text)| worker::header(name, text.len() as u64, Default::default()) + text).concat(),
+        Vec::new(),
+    );
     worker::serve(input.as_bytes(), &mut output).unwrap();
     let lines: Vec<Value> =
         serde_json::Deserializer::from_slice(&output).into_iter().map(Result::unwrap).collect();
