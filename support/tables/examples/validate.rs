@@ -81,11 +81,12 @@ fn measure(kind: &str) -> Result<(), Box<dyn Error>> {
         review
             .content
             .and_then(|import| import.change)
-            .ok_or_else(|| review.problems[0].problem.to_string())?
+            .ok_or_else(|| review.problems[0].to_string())?
             .orders
             .len()
     } else {
-        orders::read(&book, &catalogue, &clock).map_err(|problems| problems[0].to_string())?.content.len()
+        let review = orders::review(&book, &catalogue, &[], &[], &clock, &Mapping::default());
+        review.content.ok_or_else(|| review.problems[0].to_string())?.len()
     };
     let took = started.elapsed();
 

@@ -40,7 +40,6 @@ pub enum Standing<'a> {
 
 /// A whole table against the bookings.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Comparison<'a> {
     /// What importing each order has to do.
     pub standings: Vec<Standing<'a>>,

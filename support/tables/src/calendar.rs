@@ -5,7 +5,6 @@ use crate::columns::{Field, Kind};
 use crate::decision::{SKIP, TAKE};
 use crate::findings::Findings;
 use crate::mapping::{Mapping, Topic};
-use crate::problem::Outcome;
 use crate::review::Review;
 use crate::text::{excerpt, fold, key};
 use crate::traditional::simplified;
@@ -13,7 +12,7 @@ use crate::words::{is_one_of, mention, mentions, yes_or_no};
 use crate::{Workbook, values, working_hours};
 use crate::{selection, table};
 use jiff::civil::Date;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::{Calendar, CalendarDay, Catalogue, Shift};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,11 +23,6 @@ const ENTRIES_MAX: usize = 1000;
 ///
 /// The table's shifts, if it has any, replace the weekly shifts. Its dates are added. If it revises an earlier list, it also
 /// removes the other dates from its first to its last one, with a note.
-pub fn read(book: &Workbook, old: &Calendar) -> Outcome<Calendar> {
-    review(book, old, &Mapping::default()).outcome()
-}
-
-/// Like [`read`], with a mapping.
 pub fn review(book: &Workbook, old: &Calendar, mapping: &Mapping) -> Review<Calendar> {
     let findings = Findings::new(Kind::Calendar, mapping);
     let mut records = table::records(book, &Catalogue::default(), &findings);
@@ -337,15 +331,13 @@ fn row_dates(record: &Record, field: Field) -> Option<Vec<Date>> {
     }
     record.dated(Field::End, |text| match (listed.as_deref(), values::date(text)?) {
         (Some([first]), last) => range(*first, last),
-        (Some(_), _) => {
-            Err(msg!("table-expected-no-end", "no end date after a range or list of dates").into_sentence())
-        }
+        (Some(_), _) => Err(msg!("table-expected-no-end", "no end date after a range or list of dates")),
         (None, _) => Ok(Vec::new()),
     })
 }
 
 /// Dates and ranges of dates. After the first date, the year or the year and month may be left out: `2027年2月5日至11日`.
-fn dates(text: &str) -> Result<Vec<Date>, String> {
+fn dates(text: &str) -> Result<Vec<Date>, Message> {
     if let Ok(date) = values::date(text) {
         return Ok(vec![date]);
     }
@@ -373,20 +365,19 @@ fn dates(text: &str) -> Result<Vec<Date>, String> {
             (Err(accepted), None) => return Err(accepted),
         }
         if all.len() > ENTRIES_MAX {
-            return Err(msg!("table-expected-fewer-dates", "at most {most} dates", most = ENTRIES_MAX)
-                .into_sentence());
+            return Err(msg!("table-expected-fewer-dates", "at most {most} dates", most = ENTRIES_MAX));
         }
     }
-    if all.is_empty() { Err(values::DATE.to_owned()) } else { Ok(all) }
+    if all.is_empty() { Err(values::expected::date()) } else { Ok(all) }
 }
 
-fn range(first: Date, last: Date) -> Result<Vec<Date>, String> {
+fn range(first: Date, last: Date) -> Result<Vec<Date>, Message> {
     let days = std::iter::successors(Some(first), |day| day.tomorrow().ok()).take_while(|day| *day <= last);
     let days: Vec<Date> = days.take(367).collect();
     if (1..=366).contains(&days.len()) {
         Ok(days)
     } else {
-        Err(msg!("table-expected-end", "an end on or after {first}, within a year", first).into_sentence())
+        Err(msg!("table-expected-end", "an end on or after {first}, within a year", first))
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::text::{excerpt, key, narrow};
 use crate::traditional::simplified;
 use crate::values;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::{Catalogue, CatalogueEntry, MachineClass};
 use std::cell::Cell;
 use std::collections::HashMap;
@@ -37,14 +37,14 @@ impl<'a> Names<'a> {
 
     /// A class's name for a request: as typed, unless the coordinator would not know its
     /// punctuation or script.
-    pub fn class_name(&self, typed: &str) -> Result<String, String> {
+    pub fn class_name(&self, typed: &str) -> Result<String, Message> {
         let typed = crate::cell::name(typed, 40)?;
         let is_plain = narrow(&typed).chars().all(|c| c.is_alphanumeric() || " -_".contains(c));
 
         match self.id(&typed) {
             Some(_) if is_plain && simplified(typed.clone()) == typed => Ok(typed),
             Some(id) => Ok(id.to_owned()),
-            None => Err(msg!("table-expected-class", "a machine class of the catalogue").into_sentence()),
+            None => Err(msg!("table-expected-class", "a machine class of the catalogue")),
         }
     }
 

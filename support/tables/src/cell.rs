@@ -6,7 +6,7 @@ use crate::decision::{Basis, Options, REFUSE, SKIP};
 use crate::findings::{Findings, Suggestion};
 use crate::header::Column;
 use crate::mapping::{FAULTY_RULE, Topic};
-use crate::problem::{Finding, Source, ignored_columns, place};
+use crate::problem::{Problem, Source, ignored_columns, place};
 use crate::sheet::{Cell, CellKind, Row};
 use crate::text::{excerpt, fold, narrow};
 use crate::traditional::simplified;
@@ -194,8 +194,10 @@ impl<'a> Record<'a> {
             self.findings
                 .problem(self.source.at(fields, msg!("table-cell-empty", "the cell is empty; fill it in")));
         } else if !self.fill(fields[0]) {
-            self.findings
-                .problem(Finding::new(place(header, header.row, None), self.missing_column(fields[0])));
+            self.findings.problem(Problem {
+                message: self.missing_column(fields[0]),
+                ..place(header, header.row, None)
+            });
         }
     }
 
@@ -226,7 +228,7 @@ impl<'a> Record<'a> {
     }
 
     /// Reads a cell with a parser whose error says what is accepted.
-    pub fn parse<T>(&self, field: Field, parser: impl FnOnce(&str) -> Result<T, String>) -> Option<T> {
+    pub fn parse<T>(&self, field: Field, parser: impl FnOnce(&str) -> Result<T, Message>) -> Option<T> {
         const ERRORS: [&str; 8] =
             ["#DIV/0!", "#N/A", "#NAME?", "#NULL!", "#NUM!", "#REF!", "#VALUE!", "#SPILL!"];
         let cell = self.cell(field)?;
@@ -247,7 +249,7 @@ impl<'a> Record<'a> {
         if self.has_column(field) {
             self.problem(field, message);
         } else {
-            self.findings.problem(Finding::of_file(msg!(
+            self.findings.problem(Problem::of_file(msg!(
                 "table-constant-invalid",
                 "the mapping's constant for '{field}': {message}",
                 field = field.name(),
@@ -288,7 +290,7 @@ impl<'a> Record<'a> {
     pub fn numeric<T>(
         &self,
         field: Field,
-        parser: impl FnOnce(&str, Option<&str>) -> Result<T, String>,
+        parser: impl FnOnce(&str, Option<&str>) -> Result<T, Message>,
     ) -> Option<T> {
         let column = self.source.header.column(field);
         let unit = column.map(|column| column.unit).unwrap_or_default();
@@ -307,7 +309,7 @@ impl<'a> Record<'a> {
         column: Option<&Column>,
         cell: &Cell,
         is_count: bool,
-    ) -> Result<String, String> {
+    ) -> Result<String, Message> {
         let mut text = simplified(narrow(&cell.text));
         if cell.kind == CellKind::Number {
             return Ok(text);
@@ -372,7 +374,6 @@ impl<'a> Record<'a> {
                     least = range.start(),
                     most = range.end()
                 )
-                .into_sentence()
             })
         })
     }
@@ -381,9 +382,10 @@ impl<'a> Record<'a> {
         self.numeric(Field::Mass, |text, unit| {
             let grams =
                 values::mass_g_rounded(&format!("{text}{}", self.unit_or(Field::Mass, unit, "kg")), rounding);
-            grams.ok().filter(|g| (1..=1_000_000_000).contains(g)).ok_or_else(|| {
-                msg!("table-expected-mass-range", "a mass from 1 g to 1000 t, e.g. 3.9 kg").into_sentence()
-            })
+            grams
+                .ok()
+                .filter(|g| (1..=1_000_000_000).contains(g))
+                .ok_or_else(|| msg!("table-expected-mass-range", "a mass from 1 g to 1000 t, e.g. 3.9 kg"))
         })
     }
 
@@ -396,7 +398,6 @@ impl<'a> Record<'a> {
             );
             um.ok().filter(|um| (1..=100_000).contains(um)).ok_or_else(|| {
                 msg!("table-expected-tolerance-range", "a tolerance from 1 µm to 100 mm, e.g. 0.02 mm")
-                    .into_sentence()
             })
         })
     }
@@ -412,7 +413,7 @@ impl<'a> Record<'a> {
                 "" | "h" | "hr" | "hour" | "小时" | "时" => 100,
                 "min" | "分钟" => 6000,
                 "万" => 1_000_000,
-                _ => return Err(msg!("table-expected-rate", "CNY per hour").into_sentence()),
+                _ => return Err(msg!("table-expected-rate", "CNY per hour")),
             };
             let with_currency = || {
                 values::money_fen(amount).map(|yuan| yuan.saturating_mul(if fen == 6000 { 60 } else { 1 }))
@@ -430,9 +431,9 @@ impl<'a> Record<'a> {
                 text.strip_suffix("kw").map_or((text.trim_end_matches('w'), 1), |number| (number, 1000));
             let watts =
                 values::scaled(number.trim(), watts, Rounding::Nearest).filter(|watts| *watts <= 1_000_000);
-            watts.map(|watts| watts as u32).ok_or_else(|| {
-                msg!("table-expected-power", "a power of at most 1000 kW, e.g. 7.5 kW").into_sentence()
-            })
+            watts
+                .map(|watts| watts as u32)
+                .ok_or_else(|| msg!("table-expected-power", "a power of at most 1000 kW, e.g. 7.5 kW"))
         })
     }
 
@@ -442,18 +443,18 @@ impl<'a> Record<'a> {
             let (number, unit) = text.strip_suffix('%').map_or((text.as_str(), 1000), |number| (number, 10));
             let speed = values::scaled(number, unit, Rounding::Nearest)
                 .filter(|speed| (100..=10_000).contains(speed));
-            speed.map(|speed| speed as u32).ok_or_else(|| {
-                msg!("table-expected-factor", "a factor from 0.1 to 10, e.g. 1.25 or 125%").into_sentence()
-            })
+            speed
+                .map(|speed| speed as u32)
+                .ok_or_else(|| msg!("table-expected-factor", "a factor from 0.1 to 10, e.g. 1.25 or 125%"))
         })
     }
 
     /// A size from one cell, or from a cell for each edge or for diameter and length.
-    pub fn size(&self, parser: fn(&str) -> Result<Size, String>) -> Option<Size> {
+    pub fn size(&self, parser: fn(&str) -> Result<Size, Message>) -> Option<Size> {
         use Field::{Diameter, TurningLength, X, Y, Z};
         let checked = |text: &str| match parser(text)? {
             size if size.x_mm.max(size.y_mm).max(size.z_mm) > 100_000 => {
-                Err(msg!("table-expected-edges", "edges of at most 100 m").into_sentence())
+                Err(msg!("table-expected-edges", "edges of at most 100 m"))
             }
             size => Ok(size),
         };
@@ -480,16 +481,15 @@ impl<'a> Record<'a> {
                 let unit = unit.map_or("", |unit| if unit.is_empty() { "mm" } else { unit });
                 let edge = format!("{}{unit}", text.trim_start_matches(['Φ', 'φ', 'Ø']));
                 let cube = checked(&format!("{edge}*{edge}*{edge}"));
-                cube.map(|_| edge).map_err(|_| {
-                    msg!("table-expected-length", "a length of at most 100 m, e.g. 60.5").into_sentence()
-                })
+                cube.map(|_| edge)
+                    .map_err(|_| msg!("table-expected-length", "a length of at most 100 m, e.g. 60.5"))
             })
         });
         parser(&edges.into_iter().collect::<Option<Vec<_>>>()?.join("*")).ok()
     }
 
     /// Reads a cell with a date. A day number of Excel, which a date shows when it has lost its format, is accepted too.
-    pub fn dated<T>(&self, field: Field, parser: impl FnOnce(&str) -> Result<T, String>) -> Option<T> {
+    pub fn dated<T>(&self, field: Field, parser: impl FnOnce(&str) -> Result<T, Message>) -> Option<T> {
         self.parse(field, |text| parse_date(text, parser))
     }
 }
@@ -507,35 +507,17 @@ pub(crate) fn parse_date<T>(text: &str, parser: impl FnOnce(&str) -> T) -> T {
 }
 
 /// The message for a value that a parser has just refused.
-pub(crate) fn unusable(text: &str, accepted: &str) -> Message {
+pub(crate) fn unusable(text: &str, accepted: &Message) -> Message {
     msg!(
         "table-value-unusable",
         "'{text}' cannot be used; expected {accepted}",
         text = excerpt(text),
-        accepted = expected(accepted)
+        accepted
     )
 }
 
-/// What a value parser accepts. The parsers return these public constants, or a sentence that they have just made.
-fn expected(text: &str) -> Message {
-    match text {
-        values::COUNT => msg!("table-expected-count", "{text}", text),
-        values::DURATION => msg!("table-expected-duration", "{text}", text),
-        values::MASS => msg!("table-expected-mass", "{text}", text),
-        values::TOLERANCE => msg!("table-expected-tolerance", "{text}", text),
-        values::MONEY => msg!("table-expected-money", "{text}", text),
-        values::SIZE => msg!("table-expected-size", "{text}", text),
-        values::PAUSE_RULE => msg!("table-expected-pause-rule", "{text}", text),
-        values::DATE => msg!("table-expected-date", "{text}", text),
-        values::TIME_OF_DAY => msg!("table-expected-time-of-day", "{text}", text),
-        values::SHIFT => msg!("table-expected-shift", "{text}", text),
-        values::TIME => msg!("table-expected-time", "{text}", text),
-        _ => Message::of_sentence(text),
-    }
-}
-
 /// A name as it is stored: on one line, with accents composed.
-pub(crate) fn name(text: &str, most: usize) -> Result<String, String> {
+pub(crate) fn name(text: &str, most: usize) -> Result<String, Message> {
     let words = text.split(|c: char| c.is_whitespace() && (c.is_control() || c == '\u{a0}'));
     let name: String = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ").nfc().collect();
     if name.chars().count() > most || name.contains(char::is_control) {
@@ -543,16 +525,15 @@ pub(crate) fn name(text: &str, most: usize) -> Result<String, String> {
             "table-expected-characters",
             "at most {most} characters, without control characters",
             most
-        )
-        .into_sentence());
+        ));
     }
     Ok(name)
 }
 
 /// The items of a list as they are stored.
-pub(crate) fn names(items: &[String]) -> Result<Vec<String>, String> {
+pub(crate) fn names(items: &[String]) -> Result<Vec<String>, Message> {
     if items.len() > 32 {
-        return Err(msg!("table-expected-names", "at most 32 names").into_sentence());
+        return Err(msg!("table-expected-names", "at most 32 names"));
     }
     items.iter().map(|item| name(item, 40)).collect()
 }

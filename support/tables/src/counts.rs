@@ -7,7 +7,7 @@ use crate::sheet::Row;
 use crate::text::excerpt;
 use crate::values;
 use crate::words::share;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 
 const RULE: &str = "three-zeros";
 const DECIMALS: &str = "decimals";
@@ -61,7 +61,7 @@ impl Record<'_> {
     }
 
     /// The count in a column, or what is accepted instead. None if the cell is blank.
-    pub fn count_in(&self, column: &Column) -> Option<Result<u32, String>> {
+    pub fn count_in(&self, column: &Column) -> Option<Result<u32, Message>> {
         let plain = self.plain_numbers(Some(column), column.value(self.row)?, true);
         Some(plain.and_then(|text| {
             let unit = if text.ends_with(|c: char| c.is_ascii_digit()) { column.unit.symbol } else { "" };

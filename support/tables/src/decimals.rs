@@ -2,7 +2,7 @@
 
 use crate::header::Header;
 use crate::sheet::Row;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 
 /// What a sheet's unambiguous numbers show about its decimal separator.
 #[derive(Clone, Copy, Debug, Default)]
@@ -50,7 +50,7 @@ impl Decimals {
     }
 
     /// A number with a decimal point and without thousands separators. `whole` says that the column holds counts.
-    pub fn plain(self, number: &str, whole: bool) -> Result<String, String> {
+    pub fn plain(self, number: &str, whole: bool) -> Result<String, Message> {
         let decimal = match (decimal_separator(number), self.comma, self.point) {
             (Ok(decimal), ..) => decimal,
             (Err(','), true, false) if !whole => Some(','),
@@ -64,8 +64,7 @@ impl Decimals {
                     "an unambiguous number: write {thousands} or {fraction}0",
                     thousands,
                     fraction
-                )
-                .into_sentence());
+                ));
             }
         };
         let (integer, fraction) =

@@ -15,7 +15,6 @@ pub(crate) const REFUSE: &str = "refuse";
 
 /// How a column, a name or a special case is read.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Decision {
     /// Its section of the mapping.
     pub topic: Topic,
@@ -64,7 +63,6 @@ pub(crate) enum Options {
 
 /// A possible answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Choice {
     /// What to answer.
     pub value: String,

@@ -3,7 +3,7 @@
 use crate::cell::Record;
 use crate::columns::Field;
 use crate::decimals::in_number;
-use crate::problem::{Finding, Source};
+use crate::problem::{Problem, Source};
 use crate::sheet::CellKind;
 use crate::text::{excerpt, narrow};
 use crate::units::{Dimension, Per, Unit};
@@ -57,7 +57,7 @@ impl Record<'_> {
     }
 
     /// The problem of a row whose output per hour or shift is 0. That is a missing time, and not a time of 0.
-    pub fn zero_rate(&self) -> Option<Finding> {
+    pub fn zero_rate(&self) -> Option<Problem> {
         let is_zero_rate = |field: &Field| {
             let Some(cell) = self.cell(*field) else { return false };
             let hourly = HOURLY.iter().find_map(|rate| cell.text.strip_suffix(rate));
@@ -106,7 +106,7 @@ impl Record<'_> {
         let is_working_days = self.is_in_working_days(field);
         let ms = self.numeric(field, |text, _| {
             if is_working_days && !field.takes_working_days(self.findings.kind) {
-                return Err(values::DURATION.to_owned());
+                return Err(values::expected::duration());
             }
 
             let hourly =
@@ -139,7 +139,7 @@ impl Record<'_> {
             };
             let ms = values::duration_ms_rounded(&text, Rounding::Nearest)?;
             if ms > days_max * 86_400_000 {
-                Err(msg!("table-expected-days", "at most {days_max} d", days_max).into_sentence())
+                Err(msg!("table-expected-days", "at most {days_max} d", days_max))
             } else {
                 Ok(ms)
             }

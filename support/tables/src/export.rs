@@ -3,7 +3,6 @@
 mod own_orders;
 mod whole_plan;
 
-#[doc(hidden)]
 pub use {own_orders::own_orders, whole_plan::WholePlan};
 
 use crate::catalogue::class_text;
@@ -69,7 +68,7 @@ fn word(name: &str) -> Value {
     name.rsplit('_').next().unwrap_or(name).to_lowercase().into()
 }
 
-/// Machines, in the form that [`crate::machines::read`] reads back unchanged. Withheld prices and power are blank.
+/// Machines, in the form that [`crate::machines::review`] reads back unchanged. Withheld prices and power are blank.
 pub fn machines(machines: &[Machine], offers: &[Offer], language: Language) -> Table {
     let columns = [
         bilingual(msg!("label-export-id", "id")),
@@ -273,26 +272,22 @@ pub fn todo_requests(caller: &GetCompanyResponse, plant: &str) -> Vec<ListTodosR
 }
 
 /// Whether a machine was created for own work, and has not been described since.
-#[doc(hidden)]
 pub fn has_only_a_name(machine: &Machine) -> bool {
     machine.class_name == "unclassified" && machine.materials.is_empty()
 }
 
 /// A machine's id, or its name if it has only a name: its id was then generated, and means nothing to people.
-#[doc(hidden)]
 pub fn machine_label<'a>(machines: &'a [Machine], id: &'a str) -> &'a str {
     machines.iter().find(|it| it.id == id && has_only_a_name(it)).map_or(id, |it| &it.name)
 }
 
 /// An own step's name without its number, which an import puts before it.
-#[doc(hidden)]
 pub fn step_name(step: &OwnStep) -> &str {
     let (first, rest) = step.name.split_once(' ').unwrap_or((&step.name, ""));
     if first == step.number { rest } else { &step.name }
 }
 
 /// The open steps of a job in words, for a dispatch list.
-#[doc(hidden)]
 pub fn notices(notices: impl Iterator<Item = DispatchNotice>, language: Language) -> Vec<&'static str> {
     let label = |notice| {
         Some(match notice {

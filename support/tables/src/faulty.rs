@@ -5,7 +5,7 @@ use crate::columns::{Field, Kind};
 use crate::decision::{Basis, Options, REFUSE, SKIP};
 use crate::findings::{Findings, Suggestion};
 use crate::mapping::{FAULTY_RULE, Topic};
-use crate::problem::Finding;
+use crate::problem::Problem;
 use crate::review::Faulty;
 use crate::sheet::CellKind;
 use crate::text::excerpt;
@@ -33,16 +33,16 @@ fn row_of(record: &Record) -> (String, u32) {
 
 /// Whether each order is faulty. If the user chooses to leave those out, their problems no longer stop the import.
 pub(crate) fn set_aside(entries: &[Entry], findings: &Findings) -> Vec<bool> {
-    let mut problems = ByRow::<Vec<Finding>>::new();
-    for finding in findings.problems.borrow().iter() {
-        let of_row = problems.entry((finding.problem.sheet.clone(), finding.problem.row)).or_default();
-        of_row.extend((of_row.len() < 20 && !of_row.contains(finding)).then(|| finding.clone()));
+    let mut problems = ByRow::<Vec<Problem>>::new();
+    for problem in findings.problems.borrow().iter() {
+        let of_row = problems.entry((problem.sheet.clone(), problem.row)).or_default();
+        of_row.extend((of_row.len() < 20 && !of_row.contains(problem)).then(|| problem.clone()));
     }
     let mut is_faulty: Vec<bool> = entries
         .iter()
         .map(|entry| entry.records.iter().any(|record| problems.contains_key(&row_of(record))))
         .collect();
-    let only_contradicts = problems.values().flatten().all(|finding| findings.is_contradiction(finding));
+    let only_contradicts = problems.values().flatten().all(|problem| findings.is_contradiction(problem));
     add_dependants(entries, &mut is_faulty, &mut problems);
     let faulty: Vec<_> =
         entries.iter().zip(&is_faulty).filter(|(_, is)| **is).map(|(entry, _)| entry).collect();
@@ -64,17 +64,14 @@ pub(crate) fn set_aside(entries: &[Entry], findings: &Findings) -> Vec<bool> {
         && result.has_others
         && ((only_contradicts && skips_contradictions(findings)) || skips(&faulty, first, findings))
     {
-        findings
-            .problems
-            .borrow_mut()
-            .retain(|found| !rows.contains_key(&(found.problem.sheet.clone(), found.problem.row)));
+        findings.problems.borrow_mut().retain(|found| !rows.contains_key(&(found.sheet.clone(), found.row)));
         result.left_out = problems.into_values().flatten().collect();
     }
     findings.faulty.replace(result);
     is_faulty
 }
 
-fn add_dependants(entries: &[Entry], is_faulty: &mut [bool], problems: &mut ByRow<Vec<Finding>>) {
+fn add_dependants(entries: &[Entry], is_faulty: &mut [bool], problems: &mut ByRow<Vec<Problem>>) {
     let mut dependants = vec![Vec::new(); entries.len()];
     for (at, entry) in entries.iter().enumerate() {
         entry.waits_for.iter().for_each(|other| dependants[*other].push(at));
@@ -106,7 +103,7 @@ fn skips_contradictions(findings: &Findings) -> bool {
 }
 
 /// A plant's daily export nearly always has some errors, so its answer can be saved. A buyer decides each time.
-fn skips(faulty: &[&Entry], first: &Finding, findings: &Findings) -> bool {
+fn skips(faulty: &[&Entry], first: &Problem, findings: &Findings) -> bool {
     let suggest = || Suggestion {
         value: SKIP.to_owned(),
         question: Some(msg!(
@@ -117,7 +114,7 @@ fn skips(faulty: &[&Entry], first: &Finding, findings: &Findings) -> bool {
         )),
         options: Options::Words(&[SKIP, REFUSE]),
         basis: Basis::Evidence,
-        place: first.problem.clone(),
+        place: first.clone(),
         samples: faulty.iter().take(3).map(|entry| excerpt(entry.reference)).collect(),
     };
     let has_answer = findings.mapping.get(Topic::Rules, FAULTY_RULE).is_some();
@@ -127,7 +124,7 @@ fn skips(faulty: &[&Entry], first: &Finding, findings: &Findings) -> bool {
             && findings.decide(Topic::Rules, FAULTY_RULE, suggest) == SKIP)
 }
 
-fn sheets(rows: &ByRow<&Record>, problems: &ByRow<Vec<Finding>>) -> Vec<(Table, Vec<Vec<Finding>>)> {
+fn sheets(rows: &ByRow<&Record>, problems: &ByRow<Vec<Problem>>) -> Vec<(Table, Vec<Vec<Problem>>)> {
     let records: Vec<&Record> = rows.values().copied().collect();
     let mut sheets = Vec::<(Table, _)>::new();
     for records in records.chunk_by(|a, b| a.source.sheet() == b.source.sheet()) {

@@ -5,7 +5,7 @@
 use crate::columns::{Field, Kind};
 use crate::decision::{Basis, Decision, Options};
 use crate::mapping::{Mapping, Topic, subject_key};
-use crate::problem::{Finding, Problem};
+use crate::problem::Problem;
 use crate::review::{Faulty, Review};
 use crate::sheet::Cell;
 use crate::text::{excerpt, fold};
@@ -29,7 +29,7 @@ pub(crate) struct Findings<'a> {
     pub mapping: &'a Mapping,
     /// The values of missing columns: answers, or else suggestions.
     pub constants: BTreeMap<Field, Cell>,
-    pub problems: RefCell<Vec<Finding>>,
+    pub problems: RefCell<Vec<Problem>>,
     pub faulty: RefCell<Faulty>,
     /// The sheet, row and column of each problem that is a contradiction.
     contradictions: RefCell<BTreeSet<(String, u32, String)>>,
@@ -49,7 +49,7 @@ impl<'a> Findings<'a> {
         });
         let known: Vec<_> = kind.constants().iter().map(|(field, _)| field.name()).collect();
         let unknown = mapping.subjects(Topic::Constants).filter(|name| !known.contains(name)).map(|name| {
-            Finding::of_file(msg!(
+            Problem::of_file(msg!(
                 "table-constant-unknown",
                 "the mapping cannot give '{name}' a constant; remove it, or use one of: {known}",
                 name = excerpt(name),
@@ -69,18 +69,18 @@ impl<'a> Findings<'a> {
         }
     }
 
-    pub fn problem(&self, problem: Finding) {
+    pub fn problem(&self, problem: Problem) {
         self.problems.borrow_mut().push(problem);
     }
 
     /// Adds a problem with values that are readable, but cannot all be true.
-    pub fn contradiction(&self, finding: Finding) {
-        self.contradictions.borrow_mut().insert(cell_of(&finding.problem));
-        self.problem(finding);
+    pub fn contradiction(&self, problem: Problem) {
+        self.contradictions.borrow_mut().insert(cell_of(&problem));
+        self.problem(problem);
     }
 
-    pub fn is_contradiction(&self, finding: &Finding) -> bool {
-        self.contradictions.borrow().contains(&cell_of(&finding.problem))
+    pub fn is_contradiction(&self, problem: &Problem) -> bool {
+        self.contradictions.borrow().contains(&cell_of(problem))
     }
 
     /// The number of errors so far, without questions.
@@ -192,7 +192,7 @@ impl<'a> Findings<'a> {
         let decisions: Vec<_> = decisions.into_iter().map(|(_, decision)| decision).collect();
         let mut problems = self.problems.take();
         problems.extend(decisions.iter().filter_map(open_question));
-        problems.sort_by(|a, b| file_order(&a.problem).cmp(&file_order(&b.problem)));
+        problems.sort_by(|a, b| file_order(a).cmp(&file_order(b)));
         problems.dedup();
         let mut notes: Vec<_> = self
             .notes
@@ -219,10 +219,10 @@ fn cell_of(problem: &Problem) -> (String, u32, String) {
 }
 
 fn file_order(problem: &Problem) -> impl Ord {
-    (&problem.sheet, problem.row, problem.column.len(), &problem.column, &problem.message)
+    (&problem.sheet, problem.row, problem.column.len(), &problem.column, problem.message.english())
 }
 
-fn open_question(decision: &Decision) -> Option<Finding> {
+fn open_question(decision: &Decision) -> Option<Problem> {
     let unread = decision.unconfirmed.then(|| {
         msg!(
             "table-ask-unread",
@@ -237,7 +237,7 @@ fn open_question(decision: &Decision) -> Option<Finding> {
         question,
         value = decision.value
     );
-    Some(Finding { question: true, ..Finding::new(decision.place.clone(), message) })
+    Some(Problem { message, question: true, ..decision.place.clone() })
 }
 
 fn with_rows(text: Message, count: usize, rows: &[u32]) -> Message {

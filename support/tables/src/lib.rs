@@ -2,7 +2,7 @@
 //!
 //! The crate does no I/O: the bytes of a file go in, and API messages or a list of [`Problem`]s come out.
 //!
-//! - [`values`] and [`text`]: single values and text encodings, shared with flags and order files.
+//! - [`values`] and [`text`]: single values and their text, shared with flags and order files.
 //! - [`Workbook`]: the cells of an xlsx, xls or CSV file.
 //! - [`machines`], [`calendar`], [`orders`] and [`own`]: one reader for each kind of table.
 //! - [`Mapping`] and [`Review`]: an ambiguous column or value becomes a [`Decision`] for the user.
@@ -32,7 +32,6 @@ mod layout;
 pub mod machines;
 mod mapping;
 pub mod orders;
-#[doc(hidden)]
 pub mod own;
 mod placeholder_dates;
 mod price_units;
@@ -55,6 +54,6 @@ pub mod write;
 
 pub use decision::{Choice, Decision};
 pub use mapping::{MAPPING_BYTES_MAX, Mapping, Topic};
-pub use problem::{Finding, Outcome, Problem, Read, Source};
+pub use problem::{Problem, Source};
 pub use review::{Faulty, Review};
-pub use workbook::{CELLS_MAX, FILE_BYTES_MAX, FILES_MAX, ROWS_MAX, UNPACKED_BYTES_MAX, Workbook};
+pub use workbook::{FILE_BYTES_MAX, FILES_MAX, ROWS_MAX, Workbook};

@@ -6,7 +6,7 @@ use crate::columns::{Field, Kind};
 use crate::decision::SKIP;
 use crate::findings::Findings;
 use crate::mapping::{Mapping, Topic};
-use crate::problem::{Finding, Outcome, Source};
+use crate::problem::{Problem, Source};
 use crate::review::Review;
 use crate::step_names::{Match, StepNames};
 use crate::text::{digest, excerpt, fold, key};
@@ -14,7 +14,7 @@ use crate::values::{self, Rounding};
 use crate::words::{is_one_of, mentions};
 use crate::{Workbook, working_hours};
 use crate::{selection, table};
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::{Catalogue, Changeover, ImportResult, ImportedMachine, Machine, Offer, Shift};
 use std::collections::BTreeMap;
 
@@ -42,12 +42,11 @@ pub struct MachineRow {
 
 impl MachineRow {
     /// The coordinator's refusal of this row, at its cell.
-    pub fn refusal(&self, result: &ImportResult) -> Finding {
-        let mut finding = Finding::from(self.source.problem(&result.field, &result.message));
-        if let Some(typed) = result.typed_message.as_ref().and_then(|typed| typed.to_message()) {
-            finding.message = typed.worded(&finding.problem.message);
-        }
-        finding
+    pub fn refusal(&self, result: &ImportResult) -> Problem {
+        let typed = result.typed_message.as_ref().and_then(|typed| typed.to_message());
+        let message =
+            typed.map_or_else(|| Message::verbatim(&result.message), |typed| typed.worded(&result.message));
+        self.source.problem(&result.field, message)
     }
 }
 
@@ -58,11 +57,6 @@ pub(crate) const NO_SHIFTS: &str = "none";
 
 /// A new machine needs one field of each group, besides its name and class.
 const REQUIRED: [&[Field]; 2] = [&[Field::Size, Field::X, Field::Diameter], &[Field::Rate]];
-
-/// Reads a machine list.
-pub fn read(book: &Workbook, plant: Plant) -> Outcome<Vec<MachineRow>> {
-    review(book, plant, &[], &Mapping::default()).outcome()
-}
 
 /// Reads a machine list with a mapping. A row with weekdays but no hours gets the hours of `plant_shifts`.
 pub fn review(
@@ -99,7 +93,7 @@ pub fn review(
         rows.push(MachineRow { imported, source: record.source });
     }
     if rows.is_empty() && findings.problem_count() == 0 && !findings.has_open(Topic::Classes) {
-        findings.problem(Finding::of_file(msg!(
+        findings.problem(Problem::of_file(msg!(
             "table-all-skipped",
             "every machine is skipped; check the classes and statuses in the mapping"
         )));
@@ -257,7 +251,7 @@ impl Reader<'_> {
     }
 
     /// Materials are also separated by slashes, and by spaces if every word is a material.
-    fn material_list(&self, text: &str) -> Result<Vec<String>, String> {
+    fn material_list(&self, text: &str) -> Result<Vec<String>, Message> {
         let text = ["。", ".", "…", "等材料", "等材质", "等", "etc", "and so on"]
             .iter()
             .fold(text, |text, ending| text.trim_end_matches(ending).trim_end());
@@ -273,7 +267,7 @@ impl Reader<'_> {
         };
         let names = cell::names(&values::list(text).into_iter().flat_map(split).collect::<Vec<_>>())?;
         if names.is_empty() {
-            Err(msg!("table-expected-material", "at least one material").into_sentence())
+            Err(msg!("table-expected-material", "at least one material"))
         } else {
             Ok(names)
         }
@@ -447,7 +441,6 @@ fn setups(record: &Record, machine: &mut Machine) {
         let pairs = |text: &str| values::list(text).iter().map(pair).collect::<Option<_>>();
         let accepted = || {
             msg!("table-expected-changeovers", "FROM>TO=TIME for each pair, e.g. F1>F2=45min, F2>F1=20min")
-                .into_sentence()
         };
         machine.changeovers =
             record.parse(Field::Changeovers, |text| pairs(text).ok_or_else(accepted)).unwrap_or_default();

@@ -1,6 +1,6 @@
 //! A company's answers on how its tables are read.
 
-use crate::text::{decode, excerpt, fold};
+use crate::text::{excerpt, fold};
 use millpool_messages::{Message, msg};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -21,7 +21,6 @@ pub(crate) const SHARED_SETUPS_RULE: &str = "shared-setups";
 
 /// A section of a mapping.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Topic {
     /// Header to field and unit.
     Columns,
@@ -91,8 +90,6 @@ pub struct Mapping {
     answers: BTreeMap<(Topic, String), String>,
     pub(crate) confirms_layout: bool,
     pub(crate) skips_errors: bool,
-    /// The cluster's storage format cannot hold the constraints of steps, or the previous export.
-    pub(crate) cluster_lacks_format_19: bool,
     /// Some answers come from a file or a saved layout.
     is_stored: bool,
 }
@@ -121,10 +118,7 @@ impl Mapping {
                 mb = MAPPING_BYTES_MAX >> 20
             ));
         }
-        let text = decode(bytes)
-            .map_err(|why| Message::of_sentence(&why))?
-            .replace("\r\n", "\n")
-            .replace('\r', "\n");
+        let text = millpool_files::decode(bytes)?.replace("\r\n", "\n").replace('\r', "\n");
 
         let mut sections = sections(&text)?;
         sections.remove(UNCERTAIN);
@@ -183,7 +177,7 @@ impl Mapping {
         Self { skips_errors, ..self }
     }
 
-    /// The text that is saved for a company. Version 1 is left unstated, because clients before 0.3.0 refuse the key.
+    /// The text that is saved for a company. Version 1 is left unstated.
     pub fn to_json(&self) -> String {
         let mut sections = serde_json::json!({});
         for ((topic, subject), value) in &self.answers {
@@ -195,12 +189,7 @@ impl Mapping {
     /// Whether the constraints of steps are read without an answer that asks for them.
     pub(crate) fn recognises_constraints(&self) -> bool {
         let predates_them = self.is_stored && self.get(Topic::Rules, SHARED_SETUPS_RULE).is_none();
-        !predates_them && !self.cluster_lacks_format_19
-    }
-
-    /// Whether the cluster merges an import with the previous export, and so keeps the planner's values itself.
-    pub(crate) fn cluster_merges(&self) -> bool {
-        !self.cluster_lacks_format_19
+        !predates_them
     }
 
     pub(crate) fn get(&self, topic: Topic, subject: &str) -> Option<&str> {

@@ -5,7 +5,7 @@ use crate::columns::Field;
 use crate::text::excerpt;
 use crate::values::{When, year_first};
 use jiff::tz::TimeZone;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use std::ops::RangeInclusive;
 
 /// A date in any other year is decades away, so no order means it.
@@ -48,7 +48,7 @@ impl Record<'_> {
     pub fn optional_date<T>(
         &self,
         field: Field,
-        parser: impl FnOnce(&str) -> Result<T, String>,
+        parser: impl FnOnce(&str) -> Result<T, Message>,
     ) -> Option<T> {
         let text = &self.cell(field)?.text;
         if is_placeholder(text) {

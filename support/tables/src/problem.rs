@@ -1,4 +1,4 @@
-//! Reader results: values with their position in the file, or problems.
+//! Problems in a file, and the position of a value in it.
 
 use crate::columns::Field;
 use crate::header::{Column, Header};
@@ -7,20 +7,8 @@ use millpool_messages::Message;
 use std::fmt;
 use std::sync::Arc;
 
-/// A table's content, or every problem in it in the order of the file.
-pub type Outcome<T> = Result<Read<T>, Vec<Problem>>;
-
-/// A table that was read without problems.
-#[derive(Clone, Debug)]
-pub struct Read<T> {
-    /// Its content.
-    pub content: T,
-    /// Defaults that were used, and sheets, columns and rows that were ignored.
-    pub notes: Vec<String>,
-}
-
 /// Something to correct in a file. Users' text in it has its control characters escaped.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
     /// The sheet; empty in a CSV file.
     pub sheet: String,
@@ -31,13 +19,29 @@ pub struct Problem {
     /// The column's header.
     pub header: String,
     /// What is wrong, and the remedy.
-    pub message: String,
+    pub message: Message,
+    /// An answer in the mapping removes it.
+    pub question: bool,
 }
 
 impl Problem {
     /// A problem of the whole file.
-    pub fn of_file(message: impl Into<String>) -> Self {
-        Self { message: message.into(), ..Self::default() }
+    pub fn of_file(message: Message) -> Self {
+        Self { message, ..Self::default() }
+    }
+}
+
+/// The whole file, without a message.
+impl Default for Problem {
+    fn default() -> Self {
+        Self {
+            sheet: String::new(),
+            row: 0,
+            column: String::new(),
+            header: String::new(),
+            message: Message::verbatim(""),
+            question: false,
+        }
     }
 }
 
@@ -50,40 +54,10 @@ impl fmt::Display for Problem {
         ];
         let place = place.into_iter().flatten().collect::<Vec<_>>().join(", ");
         match (place.is_empty(), self.header.is_empty()) {
-            (true, _) => f.write_str(&self.message),
+            (true, _) => self.message.fmt(f),
             (false, true) => write!(f, "{place}: {}", self.message),
             (false, false) => write!(f, "{place} '{}': {}", self.header, self.message),
         }
-    }
-}
-
-/// A problem with its message in a form that can be translated.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Finding {
-    /// The place and the English text.
-    pub problem: Problem,
-    /// The message.
-    pub message: Message,
-    /// An answer in the mapping removes it.
-    pub question: bool,
-}
-
-impl Finding {
-    /// A message at the place of a problem.
-    pub fn new(place: Problem, message: Message) -> Self {
-        Self { problem: Problem { message: message.to_string(), ..place }, message, question: false }
-    }
-
-    /// A message about the whole file.
-    pub fn of_file(message: Message) -> Self {
-        Self::new(Problem::default(), message)
-    }
-}
-
-impl From<Problem> for Finding {
-    fn from(problem: Problem) -> Self {
-        Self { message: Message::of_sentence(&problem.message), problem, question: false }
     }
 }
 
@@ -106,14 +80,15 @@ impl Source {
     }
 
     /// A problem in the cell that an API field, such as `machine.axes`, was read from; else in the row.
-    pub fn problem(&self, api_field: &str, message: &str) -> Problem {
-        let message = message.split(char::is_control).collect::<Vec<_>>().join(" ");
+    pub fn problem(&self, api_field: &str, message: Message) -> Problem {
+        let english = message.english().replace(char::is_control, " ");
+        let message = message.worded(english);
         Problem { message, ..self.place(self.header.first_of(Field::of_api(api_field))) }
     }
 
     /// A problem in the first of these columns that the table has.
-    pub(crate) fn at(&self, fields: &[Field], message: Message) -> Finding {
-        Finding::new(self.place(self.header.first_of(fields)), message)
+    pub(crate) fn at(&self, fields: &[Field], message: Message) -> Problem {
+        Problem { message, ..self.place(self.header.first_of(fields)) }
     }
 
     pub(crate) fn place(&self, column: Option<&Column>) -> Problem {
@@ -128,7 +103,7 @@ pub(crate) fn place(header: &Header, row: u32, column: Option<&Column>) -> Probl
         row: column.and_then(|column| column.fixed.as_ref()).map_or(row, |(row, _)| *row),
         column: column.map(|column| letters(column.index)).unwrap_or_default(),
         header: column.map(|column| excerpt(&column.title)).unwrap_or_default(),
-        message: String::new(),
+        ..Problem::default()
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::decision::{Basis, Decision, Options};
 use crate::mapping::{Mapping, SHARED_SETUPS_RULE, Topic, UNCERTAIN, VERSION, VERSION_KEY};
-use crate::problem::{Finding, Outcome, Read};
+use crate::problem::Problem;
 use crate::text::excerpt;
 use crate::workbook::Workbook;
 use crate::write::{self, Language, Table};
@@ -13,12 +13,11 @@ use serde_json::{Value, json};
 
 /// A table as it was read.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Review<T> {
     /// Its content; None if there are problems.
     pub content: Option<T>,
     /// Errors and open questions, in the order of the file.
-    pub problems: Vec<Finding>,
+    pub problems: Vec<Problem>,
     /// Defaults that were used, and what was ignored.
     pub notes: Vec<Message>,
     /// How its columns, names and special cases are read, by topic.
@@ -42,16 +41,15 @@ pub(crate) const PROBLEM_COLUMN: &str = "Import problem|导入问题";
 
 /// The orders that have errors, or wait for one that has.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Faulty {
     /// How many there are.
     pub orders: usize,
     /// Their problems, if they are left out.
-    pub left_out: Vec<Finding>,
+    pub left_out: Vec<Problem>,
     /// The table has other orders.
     pub(crate) has_others: bool,
     /// Their rows by sheet, with the problems of each row.
-    pub(crate) sheets: Vec<(Table, Vec<Vec<Finding>>)>,
+    pub(crate) sheets: Vec<(Table, Vec<Vec<Problem>>)>,
 }
 
 impl Faulty {
@@ -70,7 +68,7 @@ impl Faulty {
     pub fn workbook(&self, language: Language) -> Result<Vec<u8>, String> {
         let translator =
             Translator::of(if language == Language::Chinese { Locale::Chinese } else { Locale::English });
-        let text = |Finding { problem, message, .. }: &Finding| match excerpt(&problem.header) {
+        let text = |Problem { header, message, .. }: &Problem| match excerpt(header) {
             header if header.is_empty() => translator.text(message),
             header => format!("{header}: {}", translator.text(message)),
         };
@@ -87,13 +85,6 @@ impl Faulty {
 }
 
 impl<T> Review<T> {
-    pub(crate) fn outcome(self) -> Outcome<T> {
-        match self.content {
-            Some(content) => Ok(Read { content, notes: self.notes.iter().map(Message::to_string).collect() }),
-            None => Err(self.problems.into_iter().map(|finding| finding.problem).collect()),
-        }
-    }
-
     /// The mapping that replaces `saved` after the import, if the answers change it.
     ///
     /// An answer that repeats a certain suggestion is left out, because the next table may need another suggestion.

@@ -6,12 +6,12 @@ use crate::decimals::Decimals;
 use crate::findings::Findings;
 use crate::header::Header;
 use crate::layout;
-use crate::problem::{Finding, Source, ignored_columns};
+use crate::problem::{Problem, Source, ignored_columns};
 use crate::sheet::{Row, Sheet};
 use crate::text::{fold, key};
 use crate::traditional::simplified;
 use crate::workbook::{ROWS_MAX, Workbook, too_many_rows};
-use millpool_messages::{Message, msg};
+use millpool_messages::msg;
 use millpool_proto::v1::Catalogue;
 use std::sync::Arc;
 
@@ -27,14 +27,14 @@ pub(crate) fn records<'a>(
             read_sheet(sheet, Arc::new(header), findings, &mut records);
         }
         if records.len() > ROWS_MAX {
-            Err(Message::of_sentence(&too_many_rows()))
+            Err(too_many_rows())
         } else if records.iter().all(|record| record.source.header.role != Role::Main) {
             Err(msg!("table-no-rows", "the table has a header but no rows"))
         } else {
             Ok(records)
         }
     });
-    records.map_err(|why| findings.problem(Finding::of_file(why))).unwrap_or_default()
+    records.map_err(|why| findings.problem(Problem::of_file(why))).unwrap_or_default()
 }
 
 fn read_sheet<'a>(

@@ -1,49 +1,7 @@
-//! Text encodings and character widths.
+//! Character widths, and the forms in which texts are compared.
 
-use encoding_rs::{BIG5, Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
-use millpool_messages::msg;
 use sha2::{Digest as _, Sha256};
 use unicode_normalization::UnicodeNormalization;
-
-/// Decodes a text file: UTF-8, UTF-16 with or without a byte order mark, GB18030 (which includes
-/// GBK), or a table in Big5.
-///
-/// The error is a complete message with the remedy.
-pub fn decode(bytes: &[u8]) -> Result<String, String> {
-    let strictly = |encoding: &'static Encoding, bytes| {
-        encoding
-            .decode_without_bom_handling_and_without_replacement(bytes)
-            .filter(|text| text.matches('\0').count() * 50 <= text.len())
-    };
-    let text = match Encoding::for_bom(bytes) {
-        Some((encoding, length)) => strictly(encoding, &bytes[length..]),
-        None => match utf_16(bytes) {
-            Some(encoding) => strictly(encoding, bytes),
-            None => strictly(UTF_8, bytes)
-                .or_else(|| strictly(BIG5, bytes).filter(|text| has_traditional_header(text)))
-                .or_else(|| strictly(GB18030, bytes)),
-        },
-    };
-    text.map(|text| text.trim_start_matches('\u{feff}').to_owned()).ok_or_else(|| {
-        msg!("table-file-encoding", "the file is not text in UTF-8, UTF-16 or GB18030; save it as UTF-8")
-            .into_sentence()
-    })
-}
-
-/// Most bytes are valid in both Big5 and GB18030, so only a usual header tells them apart.
-fn has_traditional_header(text: &str) -> bool {
-    ["數量", "編號", "單號", "名稱", "設備", "日期"].iter().any(|word| text.contains(word))
-}
-
-/// Detects UTF-16 without a byte order mark by the zero bytes of its ASCII characters.
-fn utf_16(bytes: &[u8]) -> Option<&'static Encoding> {
-    let zeros = |offset: usize| bytes.iter().take(8192).skip(offset).step_by(2).filter(|b| **b == 0).count();
-    match (zeros(0), zeros(1)) {
-        (even, odd) if (even + odd) * 50 <= bytes.len().min(8192) => None,
-        (even, odd) if even > odd => Some(UTF_16BE),
-        _ => Some(UTF_16LE),
-    }
-}
 
 /// Trims a value, and replaces full-width forms, unit signs (㎏), unusual spaces and dashes by their plain forms.
 ///
@@ -104,32 +62,12 @@ pub fn excerpt(text: &str) -> String {
 
 /// The first `length` hexadecimal digits of a text's SHA-256. Ids are made from it, so it must never change.
 pub(crate) fn digest(text: &str, length: usize) -> String {
-    let digits = Sha256::digest(text).into_iter().flat_map(|byte| [byte >> 4, byte & 15]);
-    digits.filter_map(|digit| char::from_digit(digit.into(), 16)).take(length).collect()
+    hex::encode(Sha256::digest(text))[..length].to_owned()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn every_encoding_gives_the_same_text() {
-        let text = "一车间,铝合金,Φ50\r\n";
-        let le: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
-        let be: Vec<u8> = text.encode_utf16().flat_map(u16::to_be_bytes).collect();
-        for bytes in [
-            text.as_bytes().to_vec(),
-            [b"\xef\xbb\xbf", text.as_bytes()].concat(),
-            [b"\xff\xfe", &le[..]].concat(),
-            [b"\xfe\xff", &be[..]].concat(),
-            le,
-            be,
-            GB18030.encode(text).0.into_owned(),
-        ] {
-            assert_eq!(decode(&bytes).as_deref(), Ok(text), "{bytes:x?}");
-        }
-        assert!(decode(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR").is_err());
-    }
 
     #[test]
     fn widths() {

@@ -5,7 +5,7 @@ use crate::columns::Field;
 use crate::text::fold;
 use crate::values;
 use crate::words::mentions;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::Shift;
 
 /// The shifts of a row whose weekdays, if they are not in its shifts cell, are `days`. None after a problem.
@@ -83,7 +83,7 @@ fn with_afternoons(record: &Record, fields: &[Field], shifts: Vec<Shift>) -> Vec
 }
 
 /// Checks a cell of weekdays, and returns it in the form that [`values::shifts`] reads.
-pub(crate) fn weekdays(text: &str) -> Result<String, String> {
+pub(crate) fn weekdays(text: &str) -> Result<String, Message> {
     let named = crate::text::narrow(text).chars().fold(String::new(), |mut named, c| {
         match c.to_digit(10).and_then(|day| {
             ["mon", "tue", "wed", "thu", "fri", "sat", "sun"].get((day as usize).checked_sub(1)?)
@@ -97,7 +97,7 @@ pub(crate) fn weekdays(text: &str) -> Result<String, String> {
     if is_valid {
         Ok(named)
     } else {
-        Err(msg!("table-expected-weekdays", "weekdays, e.g. mon-fri or 周一至周五").into_sentence())
+        Err(msg!("table-expected-weekdays", "weekdays, e.g. mon-fri or 周一至周五"))
     }
 }
 

@@ -6,7 +6,7 @@ use millpool_proto::v1::{Account, AccountKind, EntryKind, LedgerEntry};
 use std::collections::BTreeSet;
 
 /// An account's name in the journal. Different accounts have different names.
-pub fn journal_account(account: &Account) -> String {
+fn journal_account(account: &Account) -> String {
     let escape = |c: char| {
         if c.is_alphanumeric() || "-_.".contains(c) { c.to_string() } else { c.escape_unicode().to_string() }
     };

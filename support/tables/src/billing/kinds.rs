@@ -54,20 +54,20 @@ pub fn price_line(line: &PriceLine, language: Language) -> String {
 
 /// What an entry is for: "Material", or "Reversal (Material)".
 pub fn name(kind: EntryKind, detail: Option<&EntryDetail>, language: Language) -> String {
-    let released = language.choose(labels::kind(kind));
+    let general = language.choose(labels::kind(kind));
     let precise = detail.and_then(|detail| match detail.fixed_price {
         true => Some(bilingual(msg!("label-charge-fixed-price", "Machining at a fixed price"))),
         false => charge(detail.kind()),
     });
-    let Some(precise) = precise.map(|label| language.choose(label)) else { return released.to_owned() };
+    let Some(precise) = precise.map(|label| language.choose(label)) else { return general.to_owned() };
 
     match kind {
         EntryKind::Machining | EntryKind::Transport | EntryKind::OneOffCost | EntryKind::Carriage => {
             precise.to_owned()
         }
         _ if detail.is_some_and(|detail| detail.kind() == ChargeKind::Damages) => precise.to_owned(),
-        _ if language == Language::Chinese => format!("{released}（{precise}）"),
-        _ => format!("{released} ({precise})"),
+        _ if language == Language::Chinese => format!("{general}（{precise}）"),
+        _ => format!("{general} ({precise})"),
     }
 }
 

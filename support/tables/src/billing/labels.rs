@@ -65,7 +65,7 @@ pub fn source(source: UsageSource) -> &'static str {
 }
 
 /// The source of an energy figure.
-pub fn energy_source(measured: bool) -> &'static str {
+pub(super) fn energy_source(measured: bool) -> &'static str {
     if measured {
         bilingual(msg!("label-ledger-measured-other", "measured"))
     } else {

@@ -6,7 +6,6 @@ use millpool_proto::v1::StatementPart;
 
 /// A column of amounts.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct AmountColumn {
     /// Its heading in both languages.
     pub label: &'static str,

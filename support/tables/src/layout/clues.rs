@@ -5,7 +5,6 @@ mod rules;
 use super::{Candidate, Draft};
 use crate::columns::{FALLBACK_RANK, Field, Field as F, Kind};
 use crate::decimals::in_number;
-use crate::findings::Findings;
 use crate::placeholder_dates::is_placeholder;
 use crate::text::narrow;
 use crate::traditional::simplified;
@@ -161,10 +160,8 @@ pub(super) fn apply(draft: &mut Draft, kind: Kind) {
 }
 
 /// Finds the columns for scrap, holds and the state of outside steps.
-pub(super) fn apply_floor_events(draft: &mut Draft, findings: &Findings) {
-    if findings.mapping.cluster_merges() {
-        apply_lists(draft, Kind::Own, &[rules::FLOOR_EVENTS]);
-    }
+pub(super) fn apply_floor_events(draft: &mut Draft) {
+    apply_lists(draft, Kind::Own, &[rules::FLOOR_EVENTS]);
 }
 
 fn apply_lists(draft: &mut Draft, kind: Kind, lists: &[&[Clue]]) {

@@ -45,7 +45,6 @@ pub(super) fn note_unread(candidate: &Candidate, role: Role, subject: &str, find
     let mapping = findings.mapping;
     let is_overlooked = matches!(role, Role::Main | Role::Routing)
         && !mapping.recognises_constraints()
-        && !mapping.cluster_lacks_format_19
         && !candidate.read
         && mapping.get(Topic::Columns, subject).is_none();
     let Some((field, _)) = constraint(candidate).filter(|_| is_overlooked) else { return };

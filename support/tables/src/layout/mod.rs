@@ -23,7 +23,7 @@ use crate::decision::{Basis, Options};
 use crate::findings::{Findings, Suggestion};
 use crate::header::{Column, Header};
 use crate::mapping::{Topic, subject_key};
-use crate::problem::{Finding, letters, place};
+use crate::problem::{Problem, letters, place};
 use crate::review::PROBLEM_COLUMN;
 use crate::sheet::{Row, Sheet};
 use crate::step_names::StepNames;
@@ -359,7 +359,7 @@ fn finish(draft: Draft, findings: &Findings) -> Header {
             {
                 let message =
                     msg!("table-steps-across", "the steps are side by side; give each step its own row");
-                findings.problem(Finding::new(place(&header, header.row, Some(&column)), message));
+                findings.problem(Problem { message, ..place(&header, header.row, Some(&column)) });
             }
             if findings.kind == Kind::Orders {
                 note_unread_supply(&column.title, &values, findings);
@@ -379,7 +379,7 @@ fn finish(draft: Draft, findings: &Findings) -> Header {
             continue;
         }
         let report =
-            |message| findings.problem(Finding::new(place(&header, header.row, Some(&column)), message));
+            |message| findings.problem(Problem { message, ..place(&header, header.row, Some(&column)) });
         if column.unit.unsupported {
             report(msg!(
                 "table-unit-unsupported",

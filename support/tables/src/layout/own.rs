@@ -26,7 +26,7 @@ pub(super) fn drafts<'a>(book: &'a Workbook, findings: &Findings) -> Result<Vec<
         if findings.mapping.recognises_constraints() {
             constraints::recognise(draft);
         }
-        clues::apply_floor_events(draft, findings);
+        clues::apply_floor_events(draft);
         clues::apply(draft, Kind::Own);
         find_step_statuses(draft);
         find_step_columns(draft);

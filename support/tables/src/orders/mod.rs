@@ -20,7 +20,7 @@ use crate::decision::REFUSE;
 use crate::faulty;
 use crate::findings::Findings;
 use crate::mapping::Mapping;
-use crate::problem::{Outcome, Problem, Source};
+use crate::problem::{Problem, Source};
 use crate::review::Review;
 use crate::step_names::StepNames;
 use crate::table;
@@ -28,7 +28,7 @@ use crate::text::{digest, excerpt, fold};
 use crate::values::{self, Clock, Rounding, When};
 use crate::words::is_one_of;
 use grouping::Rows;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::{Catalogue, LibraryPart, Machine, Order, OrderDetails};
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -64,7 +64,6 @@ pub struct TableOrder {
 
 /// A step as it was read.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TableStep {
     /// Its row.
     pub row: u32,
@@ -115,7 +114,7 @@ impl TableOrder {
     }
 
     /// A problem in the cell that an API field, such as `order.route[1].class`, was read from.
-    pub fn problem(&self, api_field: &str, message: &str) -> Problem {
+    pub fn problem(&self, api_field: &str, message: Message) -> Problem {
         let index = api_field
             .split_once("route[")
             .and_then(|(_, rest)| rest.split_once(']')?.0.parse::<usize>().ok());
@@ -124,23 +123,10 @@ impl TableOrder {
 }
 
 /// Reads an order list. Relative and local times are read by `clock`.
-pub fn read(book: &Workbook, catalogue: &Catalogue, clock: &Clock) -> Outcome<Vec<TableOrder>> {
-    review(book, catalogue, &[], clock, &Mapping::default()).outcome()
-}
-
-/// Reads an order list with a mapping. The machines in `pool`, if any, improve the suggestions for steps.
+///
+/// The machines in `pool` improve the suggestions for steps. A line without steps repeats one of the buyer's library `parts`,
+/// and needs only a quantity and a date.
 pub fn review(
-    book: &Workbook,
-    catalogue: &Catalogue,
-    pool: &[Machine],
-    clock: &Clock,
-    mapping: &Mapping,
-) -> Review<Vec<TableOrder>> {
-    review_with_library(book, catalogue, pool, &[], clock, mapping)
-}
-
-/// [`review`] for a buyer with a part library. A line without steps repeats its part, and needs only a quantity and a date.
-pub fn review_with_library(
     book: &Workbook,
     catalogue: &Catalogue,
     pool: &[Machine],
@@ -422,13 +408,12 @@ fn details(rows: &Rows, size: Option<millpool_proto::v1::Size>) -> Option<OrderD
 }
 
 /// Excel saves a long number to CSV as 1.38E+10, which has lost its digits.
-fn phone(text: &str) -> Result<String, String> {
+fn phone(text: &str) -> Result<String, Message> {
     if text.contains("E+") && text.parse::<f64>().is_ok() {
         return Err(msg!(
             "table-expected-phone",
             "all digits of the phone number; format the column as text and type it again"
-        )
-        .into_sentence());
+        ));
     }
     cell::name(text, 100)
 }
@@ -442,7 +427,7 @@ fn times(rows: &Rows, order: &mut Order, clock: &Clock) -> [Option<Written>; 3] 
         let when = Written { literal, meant };
         match when.meant.resolve_s(clock) {
             Ok(at_s) if (at_s - clock.now_s()).abs() < YEAR_S => Ok((when, at_s)),
-            _ => Err(msg!("table-expected-near-date", "a date within a year of today").into_sentence()),
+            _ => Err(msg!("table-expected-near-date", "a date within a year of today")),
         }
     };
     let is_real =

@@ -160,8 +160,7 @@ fn in_sequence<'a>(rows: &Rows<'a>) -> Vec<&'a Record<'a>> {
     let mut steps = Vec::new();
     for record in std::iter::once(first).chain(others.iter().filter(is_own)) {
         let typed = record.parse(Field::Step, |text| {
-            number(text)
-                .ok_or_else(|| msg!("table-expected-step-number", "a step number, e.g. 10").into_sentence())
+            number(text).ok_or_else(|| msg!("table-expected-step-number", "a step number, e.g. 10"))
         });
         steps.push((typed.or_else(|| step_number(record)), *record));
     }
@@ -275,9 +274,9 @@ fn step(records: &[&Record], at: usize, quantity: u64, names: &StepNames) -> Opt
     if class != SKIP
         && class != OUTSIDE
         && !only_waits
-        && let Some(finding) = record.zero_rate()
+        && let Some(problem) = record.zero_rate()
     {
-        record.findings.problem(finding);
+        record.findings.problem(problem);
         return None;
     }
     if !times.runs() && class != SKIP {

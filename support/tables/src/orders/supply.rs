@@ -3,7 +3,7 @@
 use super::grouping::Rows;
 use crate::columns::Field;
 use crate::words::{plant_delivers, plant_supplies};
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::{Handover, MaterialSupply, Order};
 
 /// What a line's price is to include; None where the table does not say.
@@ -21,17 +21,15 @@ pub(super) fn read(rows: &Rows) -> Choice {
     }
 }
 
-fn delivery(text: &str) -> Result<bool, String> {
+fn delivery(text: &str) -> Result<bool, Message> {
     plant_delivers(text).ok_or_else(|| {
         msg!("table-expected-handover", "how the parts reach you: deliver (送货) or collect (自提)")
-            .into_sentence()
     })
 }
 
-fn material(text: &str) -> Result<bool, String> {
+fn material(text: &str) -> Result<bool, Message> {
     plant_supplies(text).ok_or_else(|| {
         msg!("table-expected-supply", "who supplies the material: plant (包工包料) or buyer (来料加工)")
-            .into_sentence()
     })
 }
 

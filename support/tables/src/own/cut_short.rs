@@ -10,7 +10,7 @@ use crate::decision::{Basis, Options, REFUSE, TAKE};
 use crate::export::step_name;
 use crate::findings::{Findings, Suggestion};
 use crate::mapping::Topic;
-use crate::problem::{Finding, Problem};
+use crate::problem::Problem;
 use crate::text::{digest, excerpt};
 use crate::words::pattern;
 use millpool_messages::{Message, msg};
@@ -40,7 +40,7 @@ pub(super) fn ask(
     });
 
     if answer == REFUSE && findings.mapping.get(Topic::Rules, rule).is_some() {
-        findings.problem(Finding::of_file(msg!(
+        findings.problem(Problem::of_file(msg!(
             "table-cut-refused",
             "{question} Export the file again, or change this answer in the mapping",
             question
@@ -98,7 +98,7 @@ fn is_broken_off(book: &Workbook, last: &Record, others: &[Record]) -> bool {
         return false;
     }
 
-    let is_here = |it: &Finding| it.problem.row == last.source.row && it.problem.sheet == last.source.sheet();
+    let is_here = |it: &Problem| it.row == last.source.row && it.sheet == last.source.sheet();
     (sheet.ends_within_line && others.len() >= FULL_ROWS_MIN)
         || last.findings.problems.borrow().iter().any(is_here)
 }
@@ -136,7 +136,7 @@ fn lost_step<'a>(line: &Line<'a>) -> Option<&'a str> {
         return Some(&step.name);
     }
 
-    let last = known.last().filter(|last| line.cluster_merges() && !last.outside_step.is_empty())?;
+    let last = known.last().filter(|last| !last.outside_step.is_empty())?;
     let is_gone = as_read(last).is_some()
         && line.order.steps.last().is_some_and(|step| step.outside_step.is_empty())
         && line.order.steps.iter().all(|step| step.outside_step != last.outside_step)

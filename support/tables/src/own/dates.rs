@@ -7,12 +7,12 @@ use crate::findings::Suggestion;
 use crate::mapping::Topic;
 use crate::orders::end_of_day;
 use crate::placeholder_dates::is_placeholder;
-use crate::problem::Finding;
+use crate::problem::Problem;
 use crate::review::DATE_ORDER;
 use crate::text::excerpt;
 use crate::values::{Clock, When, year_first};
 use jiff::civil::Time;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 
 const ORDERS: [&str; 3] = ["month-first", "day-first", "year-first"];
 /// When parts are expected from a vendor on a date without a time.
@@ -100,10 +100,11 @@ impl<'a> Dates<'a> {
                 return None;
             }
 
-            let report = |accepted: String| {
-                record
-                    .findings
-                    .problem(Finding::new(record.source.place(Some(column)), unusable(text, &accepted)))
+            let report = |accepted: Message| {
+                record.findings.problem(Problem {
+                    message: unusable(text, &accepted),
+                    ..record.source.place(Some(column))
+                })
             };
             parse_date(text, |text| self.parse(text, F::Release)).map_err(report).ok()
         });
@@ -111,7 +112,7 @@ impl<'a> Dates<'a> {
     }
 
     /// A due date without a time is the end of its day. So is `+5d`, which then means the same all day.
-    fn parse(&self, text: &str, field: F) -> Result<i64, String> {
+    fn parse(&self, text: &str, field: F) -> Result<i64, Message> {
         let when = match When::read(
             year_first(text, &self.order).or_else(|| self.with_year(text)).as_deref().unwrap_or(text),
         )? {
@@ -129,7 +130,7 @@ impl<'a> Dates<'a> {
 
         match when.resolve_s(self.clock) {
             Ok(at_s) if (at_s - self.clock.now_s()).abs() < SPAN_MAX_S => Ok(at_s),
-            _ => Err(msg!("table-expected-own-date", "a date within 20 years of today").into_sentence()),
+            _ => Err(msg!("table-expected-own-date", "a date within 20 years of today")),
         }
     }
 

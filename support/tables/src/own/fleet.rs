@@ -9,7 +9,7 @@ use crate::mapping::Topic;
 use crate::text::{excerpt, fold};
 use crate::words::{is_one_of, says_outsourced};
 use crate::{selection, values, working_hours};
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::{
     BoardMachine, Catalogue, OwnChoice, OwnChoiceKind as Kind, OwnMachine, OwnOrder, Shift,
 };
@@ -48,7 +48,7 @@ pub(super) fn is_unassigned(text: &str) -> bool {
 }
 
 /// The names in a cell.
-pub(super) fn names_in(record: &Record, text: &str) -> Result<Vec<String>, String> {
+pub(super) fn names_in(record: &Record, text: &str) -> Result<Vec<String>, Message> {
     let items = values::list(&text.replace("或者", ",").replace(" or ", ",").replace(['|', '或'], ","));
     let names = items.iter().flat_map(|item| split_at_slashes(record, item));
     names.filter(|name| !is_unassigned(name)).map(|name| cell::name(&name, 95)).collect()

@@ -10,13 +10,13 @@ use crate::decision::{Basis, Options};
 use crate::findings::Suggestion;
 use crate::mapping::Topic;
 use crate::orders::grouping::step_number;
-use crate::problem::Finding;
+use crate::problem::Problem;
 use crate::review::NORMAL_PRIORITY;
 use crate::text::{excerpt, fold};
 use crate::values::Clock;
 use crate::words::{is_one_of, mention, mentions, spaced, yes_or_no};
 use millpool_messages::msg;
-use millpool_proto::v1::{OwnOrder, OwnPriority};
+use millpool_proto::v1::OwnPriority;
 use std::collections::BTreeSet;
 
 pub(super) struct Reader<'a> {
@@ -43,37 +43,36 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// `lead_s` is the time of the outside steps that come first.
-    pub fn read(&self, line: &mut Line, lead_s: u32) {
-        let (records, new) = (&line.rows.records, OwnOrder::default());
-        let known = line.known.unwrap_or(&new);
-        if line.known.is_some() && known.plant_id != line.order.plant_id {
-            records[0].problem(F::Reference, msg!("table-other-plant", "your plant {plant} has an order with this number; change the number, or import the file there", plant = known.plant_id));
+    pub fn read(&self, line: &mut Line) {
+        let records = &line.rows.records;
+        if let Some(known) = line.known.filter(|known| known.plant_id != line.order.plant_id) {
+            let message = msg!(
+                "table-other-plant",
+                "your plant {plant} has an order with this number; change the number, or import the file there",
+                plant = known.plant_id
+            );
+            records[0].problem(F::Reference, message);
         }
 
-        // What the export has no column for stays as the planner entered it. A cluster that merges sees to that.
-        let known = if line.cluster_merges() { &new } else { known };
-        let text = |field, most, old: &str| {
+        // What the export has no column for is left empty, and the cluster's merge keeps the planner's value.
+        let text = |field, most| {
+            if !records[0].has_column(field) {
+                return String::new();
+            }
             let texts: BTreeSet<_> =
                 records.iter().filter_map(|record| record.cell(field)).map(|cell| &*cell.text).collect();
-            if records[0].has_column(field) {
-                clipped(&Vec::from_iter(texts).join("; "), most)
-            } else {
-                old.to_owned()
-            }
+            clipped(&Vec::from_iter(texts).join("; "), most)
         };
-        line.order.part = if line.rows.part.is_empty() { &known.part } else { &line.rows.part }.clone();
-        line.order.customer = text(F::Customer, 200, &known.customer);
-        line.order.material = text(F::Material, 200, &known.material);
-        line.order.note = text(F::Note, 1000, &known.note);
+        line.order.part = line.rows.part.clone();
+        line.order.customer = text(F::Customer, 200);
+        line.order.material = text(F::Material, 200);
+        line.order.note = text(F::Note, 1000);
         line.order.priority =
             records.iter().filter_map(|record| self.priority(record)).max().unwrap_or_default().into();
         line.order.due_s = self.due_s(line).unwrap_or(0);
-        line.order.release_s = self.release_s(line, lead_s);
-        if line.cluster_merges() {
-            line.order.is_held =
-                statuses::is_held(line).map(|is_held| is_held && line.standing == Standing::Open);
-        }
+        line.order.release_s = self.release_s(line);
+        line.order.is_held =
+            statuses::is_held(line).map(|is_held| is_held && line.standing == Standing::Open);
     }
 
     /// The date of the last step. Of several deliveries, the first counts.
@@ -103,42 +102,24 @@ impl<'a> Reader<'a> {
         Some(*due_s)
     }
 
-    /// The material's lead time counts from the order date, if there is one. An outside step starts no earlier than the first import.
-    fn release_s(&self, line: &Line, lead_s: u32) -> i64 {
+    /// The material's date, or else its lead time, which counts from the order date if there is one.
+    fn release_s(&self, line: &Line) -> i64 {
         let rows = || line.rows.records.iter().chain(&line.components);
         let needed = || rows().filter(|record| record.flag(F::Critical, |_| None) != Some(false));
         let dated_s = self.material_date_s(needed());
-        let material_s = needed().filter_map(|record| record.duration_s(F::LeadTime, 730)).max().unwrap_or(0);
-        let (known_s, lead_s) = (line.known.map_or(0, |known| known.release_s), i64::from(lead_s));
-        let wait_s = i64::from(material_s) + lead_s;
-        let back_s = match (lead_s, known_s) {
-            (0, _) => 0,
-            (_, 0) => self.dates.today_s() + lead_s,
-            _ => known_s.min(self.dates.today_s() + lead_s),
-        };
-        let is_stated = rows().chain(&line.rows.steps).any(|record| {
-            record
-                .source
-                .header
-                .first_of(&[F::Release, F::LeadTime, F::Vendor, F::VendorTime, F::Outsourced])
-                .is_some()
-        });
-        match dated_s {
-            Some(dated_s) => back_s.max(dated_s + lead_s),
-            None if line.order.steps.iter().any(has_started) => 0,
-            None if wait_s == 0 => {
-                if is_stated || line.cluster_merges() {
-                    0
-                } else {
-                    known_s
-                }
-            }
-            None => match rows().find_map(|record| self.dates.read(record, F::Ordered)) {
-                Some(ordered_s) => back_s.max(ordered_s + wait_s),
-                // Counting from today again would move the date with every import.
-                None if known_s > 0 || (line.known.is_some() && line.cluster_merges()) => known_s,
-                None => self.dates.today_s() + wait_s,
-            },
+        let lead_s = needed().filter_map(|record| record.duration_s(F::LeadTime, 730)).max().unwrap_or(0);
+
+        if let Some(dated_s) = dated_s {
+            return dated_s;
+        }
+        if lead_s == 0 || line.order.steps.iter().any(has_started) {
+            return 0;
+        }
+        match (rows().find_map(|record| self.dates.read(record, F::Ordered)), line.known) {
+            (Some(ordered_s), _) => ordered_s + i64::from(lead_s),
+            // Counting from today again would move the date with every import.
+            (None, Some(known)) => known.release_s,
+            (None, None) => self.dates.today_s() + i64::from(lead_s),
         }
     }
 
@@ -185,7 +166,7 @@ impl<'a> Reader<'a> {
         let (least, greatest) = answer.split_once('~').unwrap_or((&answer, &answer));
         let range = rank(least).zip(rank(greatest)).filter(|(least, greatest)| least <= greatest);
         if range.is_none() {
-            record.findings.problem(Finding::of_file(msg!(
+            record.findings.problem(Problem::of_file(msg!(
                 "table-priority-range",
                 "'{answer}' cannot be the numbers of normal priority; write a range such as 3~5",
                 answer = excerpt(&answer)

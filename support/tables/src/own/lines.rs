@@ -6,7 +6,7 @@ use crate::columns::Field as F;
 use crate::faulty::Entry;
 use crate::mapping::Topic;
 use crate::orders::grouping::{Rows, group, is_step, step_number};
-use crate::problem::Finding;
+use crate::problem::Problem;
 use crate::selection::unmarked;
 use crate::text::{excerpt, unpadded};
 use crate::workbook::ROWS_MAX;
@@ -56,10 +56,6 @@ impl Line<'_> {
     pub fn last_quantity(&self) -> Option<u32> {
         let exported = self.view.map(|view| view.exported_quantity).filter(|quantity| *quantity > 0);
         exported.or(self.known.map(|known| known.quantity))
-    }
-
-    pub fn cluster_merges(&self) -> bool {
-        self.rows.first().findings.mapping.cluster_merges()
     }
 
     pub fn entry(&self) -> Entry<'_> {
@@ -114,7 +110,7 @@ pub(super) fn read<'a>(
         let line = join(rows, &routings, &components);
         joined += line.rows.steps.len().max(line.rows.fallback.len()) + line.components.len();
         if joined > 10 * ROWS_MAX {
-            line.rows.first().findings.problem(Finding::of_file(msg!(
+            line.rows.first().findings.problem(Problem::of_file(msg!(
                 "table-joined-rows",
                 "the orders have more than the limit of {most} routing rows together; split the list",
                 most = 10 * ROWS_MAX

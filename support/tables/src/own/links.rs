@@ -8,7 +8,7 @@ use crate::columns::Field as F;
 use crate::decision::REFUSE;
 use crate::text::{excerpt, unpadded};
 use crate::values;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::{OwnLink, OwnOrderView};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -103,18 +103,13 @@ fn set_links(
             }
         }
     }
-    // A link stays unless the export could have stated it.
+
+    // The merge keeps the planner's links. A file with only some orders must not cut the export's.
     let line = &mut lines[at];
-    let states_links = first.has_column(F::Parent) || !line.components.is_empty();
     let is_kept = |old: &&OwnLink| {
-        // The merge keeps the planner's links. A file with only some orders must not cut the export's.
-        if line.cluster_merges() {
-            return !first.has_column(F::WaitsFor)
-                && imported.contains(old.reference.as_str())
-                && !listed.contains(&old.reference);
-        }
-        old.reference.is_empty()
-            || !(first.has_column(F::WaitsFor) || (states_links && listed.contains(&old.reference)))
+        !first.has_column(F::WaitsFor)
+            && imported.contains(old.reference.as_str())
+            && !listed.contains(&old.reference)
     };
     links.splice(0..0, line.known.iter().flat_map(|known| &known.links).filter(is_kept).cloned());
     links.sort_by(|a, b| a.reference.cmp(&b.reference));
@@ -146,7 +141,7 @@ fn amount(record: &Record, field: F) -> Option<f64> {
     record.numeric(field, |text, _| number(text))
 }
 
-fn number(text: &str) -> Result<f64, String> {
+fn number(text: &str) -> Result<f64, Message> {
     text.replace(',', "").parse().or_else(|_| values::count(text).map(f64::from))
 }
 

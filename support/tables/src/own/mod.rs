@@ -30,15 +30,11 @@ use crate::mapping::Mapping;
 use crate::review::Review;
 use crate::values::Clock;
 use crate::{Workbook, faulty, table};
-use detail::Detail;
 use lines::{Known, Line, Standing};
 use millpool_messages::msg;
 use millpool_proto::v1::{BoardMachine, Catalogue, OwnChange, OwnOrder, OwnOrderView};
 use millpool_proto::web::v1::{OwnImport, WorkedOrder};
 use std::collections::HashMap;
-
-/// The first storage format that holds the constraints of steps and the previous export.
-const MERGE_FORMAT: u32 = 19;
 
 /// What an export is read against.
 #[derive(Clone, Copy, Debug)]
@@ -53,14 +49,6 @@ pub struct Shop<'a> {
     pub catalogue: &'a Catalogue,
     /// The time, and the time zone of the export's dates.
     pub clock: &'a Clock,
-}
-
-/// Like [`review`], but suggests only what a cluster with this storage format accepts.
-pub fn review_for_format(book: &Workbook, shop: Shop, mapping: &Mapping, format: u32) -> Review<OwnImport> {
-    let mut mapping = mapping.clone();
-    mapping.cluster_lacks_format_19 = format < MERGE_FORMAT;
-
-    review(book, shop, &mapping)
 }
 
 /// Reads an export with a mapping.
@@ -78,7 +66,7 @@ pub fn review(book: &Workbook, shop: Shop, mapping: &Mapping) -> Review<OwnImpor
     let mut fleet = fleet::Fleet::new(shop.machines, shop.catalogue, &records);
     let heads = head::Reader::new(shop.clock, &records);
     let mut constraints = constraints::Reader::new(&lines, shop.orders);
-    let detail = if mapping.cluster_merges() { survey::detail(&lines) } else { Detail::default() };
+    let detail = survey::detail(&lines);
     let views: HashMap<_, _> =
         shop.orders.iter().filter_map(|view| Some((&view.order.as_ref()?.reference, view))).collect();
 
@@ -89,10 +77,8 @@ pub fn review(book: &Workbook, shop: Shop, mapping: &Mapping) -> Review<OwnImpor
         line.view = line.known.and_then(|known| views.get(&known.reference).copied());
         read_order(line, &heads, &mut fleet, &mut constraints);
     }
-    if mapping.cluster_merges() {
-        lines.iter_mut().for_each(|line| outside::seat_carrier(line, &fleet));
-        reports::conclude(&mut lines);
-    }
+    lines.iter_mut().for_each(|line| outside::seat_carrier(line, &fleet));
+    reports::conclude(&mut lines);
     links::connect(&mut lines, &known, shop.orders);
     cut_short::check(book, &records, &lines);
 
@@ -118,8 +104,8 @@ fn read_order(
     if line.standing == Standing::Skipped || line.order.quantity == 0 {
         return;
     }
-    let lead_s = route::read(line, fleet, constraints, &heads.dates);
-    heads.read(line, lead_s);
+    route::read(line, fleet, constraints, &heads.dates);
+    heads.read(line);
     // Nobody needs to correct a finished order.
     if line.standing == Standing::Finished && findings.problem_count() > problems {
         findings.problems.borrow_mut().truncate(problems);

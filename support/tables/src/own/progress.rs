@@ -99,7 +99,7 @@ pub(super) fn of_order(line: &mut Line) {
     let ordered = rows.agreed(&[F::Quantity], |record| pieces(record, F::Quantity));
     let Some(quantity) = ordered.or_else(|| whole_quantity(line)) else { return };
 
-    line.has_only_open_quantity = ordered.is_none() && line.cluster_merges();
+    line.has_only_open_quantity = ordered.is_none();
     line.order.quantity = quantity;
     line.done = full_rows(line).map(|record| done_in(record, quantity).unwrap_or(0)).min().unwrap_or(0);
     if line.done == quantity {
@@ -110,9 +110,7 @@ pub(super) fn of_order(line: &mut Line) {
 /// The quantity of an order that states only its open pieces. Those that it had before are made.
 fn whole_quantity(line: &Line) -> Option<u32> {
     let open = line.rows.records.iter().filter_map(|record| pieces(record, F::Remaining)).max()?;
-    let last = line.last_quantity().filter(|_| line.cluster_merges());
-
-    Some(last.unwrap_or(0).max(open))
+    Some(line.last_quantity().unwrap_or(0).max(open))
 }
 
 /// The rows that state the order's values, or progress. In such a row, a blank cell does not repeat the one above.

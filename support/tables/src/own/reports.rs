@@ -8,7 +8,7 @@ use super::steps::Alternative;
 use crate::cell::{Record, unusable};
 use crate::columns::Field as F;
 use crate::header::Column;
-use crate::problem::Finding;
+use crate::problem::Problem;
 use crate::words::{mentions, share, spaced};
 use millpool_proto::v1::{OwnOutsideProgress, OwnOutsideStatus, OwnProgress};
 
@@ -72,7 +72,7 @@ fn scrapped(record: &Record) -> u32 {
         if let Err(accepted) = &count {
             record
                 .findings
-                .problem(Finding::new(record.source.place(Some(column)), unusable(text, accepted)));
+                .problem(Problem { message: unusable(text, accepted), ..record.source.place(Some(column)) });
         }
         count.ok()
     };

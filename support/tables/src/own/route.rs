@@ -3,8 +3,8 @@
 use super::dates::Dates;
 use super::fleet::{Fleet, Place, is_unassigned};
 use super::lines::{Line, Standing};
-use super::progress::{self, QUANTITY_MAX};
-use super::read_step::{Read, Report, WAIT_MAX_D, add_wait, is_timed, no_machining, pieces_done};
+use super::progress::QUANTITY_MAX;
+use super::read_step::{Read, Report, WAIT_MAX_D, is_timed, no_machining, pieces_done};
 use super::steps::{self, Alternative};
 use super::work::{order_time_s, whole_work_s, work_s};
 use super::{constraints, contradictions, dropped, outside, reports, statuses, time_left, vendors};
@@ -30,13 +30,8 @@ pub(super) fn has_started(step: &OwnStep) -> bool {
         && step.progress.as_ref().is_some_and(|progress| progress.is_running || progress.pieces_done > 0)
 }
 
-/// Sets a line's steps. Returns the time of the outside steps before the first of them.
-pub(super) fn read(
-    line: &mut Line,
-    fleet: &mut Fleet,
-    constraints: &mut constraints::Reader,
-    dates: &Dates,
-) -> u32 {
+/// Sets a line's steps.
+pub(super) fn read(line: &mut Line, fleet: &mut Fleet, constraints: &mut constraints::Reader, dates: &Dates) {
     let (first, quantity) = (line.rows.first(), line.order.quantity);
     if line.rows.steps.is_empty() && !first.fill(F::Machine) {
         first.findings.problem(first.source.at(
@@ -46,7 +41,7 @@ pub(super) fn read(
                 "the order has no steps; add its routing, or choose the sheet and columns that hold it"
             ),
         ));
-        return 0;
+        return;
     }
     line.rows.steps.extend(line.rows.steps.is_empty().then_some(first));
     let too_long = || {
@@ -61,13 +56,13 @@ pub(super) fn read(
     };
     if line.rows.steps.len().max(line.rows.fallback.len()) > ROWS_MAX {
         too_long();
-        return 0;
+        return;
     }
     let problems = first.findings.problem_count();
     let mut steps = steps::read(line);
     if steps.is_empty() && line.rows.steps.iter().all(|record| statuses::is_cancelled(record)) {
         (line.standing, line.order.quantity) = (Standing::Finished, 0);
-        return 0;
+        return;
     }
     // A step that can be done here or outside is planned here.
     for alternatives in steps.iter_mut().filter(|alternatives| alternatives.len() > 1) {
@@ -82,13 +77,9 @@ pub(super) fn read(
         .filter_map(|alternatives| Some((step(alternatives, line, fleet)?, &alternatives[..])))
         .unzip();
     constraints.read(route.iter_mut().map(|read| &mut read.step).zip(sources), line);
-    if line.cluster_merges() {
-        read_floor(&mut route, line, fleet, dates);
-    } else {
-        share_order_time(&mut route, line);
-    }
+    read_floor(&mut route, line, fleet, dates);
     if first.findings.problem_count() > problems {
-        return 0;
+        return;
     }
     carry_pieces_back(&mut route);
     put_finished_first(&mut route, line);
@@ -98,17 +89,11 @@ pub(super) fn read(
     let has_times = route.iter().any(|read| is_timed(&read.step));
     route.retain(|read| pieces_done(&read.step) == quantity || keeps(read, has_times));
 
-    let lead_s = if line.cluster_merges() {
-        reports::state_progress(&mut route, quantity);
-        let mut steps = outside::fold(route, line, dates);
-        time_left::keep_finished_times(&mut steps, line);
-        line.order.steps = steps;
-        0
-    } else {
-        let lead_s = fold_waits(route, line);
-        omit_unreported_progress(line);
-        lead_s
-    };
+    reports::state_progress(&mut route, quantity);
+    let mut steps = outside::fold(route, line, dates);
+    time_left::keep_finished_times(&mut steps, line);
+    line.order.steps = steps;
+
     match line.order.steps.len() {
         0 => no_machining(line),
         1..=STEPS_MAX => load::check_step(
@@ -117,7 +102,6 @@ pub(super) fn read(
         ),
         _ => too_long(),
     }
-    lead_s
 }
 
 /// Completes the route from the known order, and reads where its pieces are.
@@ -154,15 +138,6 @@ fn put_finished_first(route: &mut [Read], line: &Line) {
     }
 
     route.sort_by_key(|read| !read.is_finished(line));
-}
-
-fn omit_unreported_progress(line: &mut Line) {
-    let reports = [line.rows.first(), line.rows.steps[0]]
-        .iter()
-        .any(|record| record.source.header.first_of(&progress::FIELDS).is_some());
-    if !reports && !line.rows.steps[0].has_column(F::Status) && !line.order.steps.iter().any(has_started) {
-        line.order.steps.iter_mut().for_each(|step| step.progress = None);
-    }
 }
 
 /// A step with the times of one row.
@@ -292,11 +267,8 @@ fn step<'a>(alternatives: &[Alternative<'a>], line: &Line, fleet: &mut Fleet) ->
     }
 
     step.name = steps::full_name(first.number, first.name, record);
-    let mut report = Report::default();
-    if line.cluster_merges() {
-        step.number = clipped(&steps::number_text(first.number), NUMBER_CHARS_MAX);
-        report = Report::read(alternatives, line);
-    }
+    step.number = clipped(&steps::number_text(first.number), NUMBER_CHARS_MAX);
+    let report = Report::read(alternatives, line);
 
     progress.is_running &= progress.pieces_done < line.order.quantity;
     step.progress = Some(progress);
@@ -375,9 +347,9 @@ fn keeps(Read { step, record, .. }: &Read, has_times: bool) -> bool {
     if !is_outside
         && (is_timed(step) || step.setup_s > 0)
         && step.lot_s == 0
-        && let Some(finding) = record.zero_rate()
+        && let Some(problem) = record.zero_rate()
     {
-        record.findings.problem(finding);
+        record.findings.problem(problem);
         return true;
     }
 
@@ -405,36 +377,4 @@ fn keeps(Read { step, record, .. }: &Read, has_times: bool) -> bool {
         record.require(fields);
     }
     true
-}
-
-/// Moves the steps into the order, for a cluster whose outside steps have no state. Each of those becomes a wait
-/// after the step before it; returns the time of those that have none.
-fn fold_waits(route: Vec<Read>, line: &mut Line) -> u32 {
-    let (quantity, steps, mut lead_s) = (line.order.quantity, &mut line.order.steps, 0_u32);
-    for mut read in route {
-        let step = &read.step;
-        let (is_outside, is_done) = (step.choices.is_empty(), pieces_done(step) == quantity);
-        match steps.last_mut() {
-            None if is_outside && !is_done => lead_s = lead_s.saturating_add(step.wait_s),
-            None => {}
-            // The wait is over once the next step has begun.
-            Some(before)
-                if pieces_done(before) == quantity
-                    && (is_done
-                        || (!is_outside
-                            && step
-                                .progress
-                                .as_ref()
-                                .is_some_and(|it| it.is_running || it.pieces_done > line.done))) =>
-            {
-                (before.wait_s, before.outside_step) = (0, String::new());
-            }
-            Some(before) => add_wait(before, &read),
-        }
-        if line.standing == Standing::Finished {
-            read.step.wait_s = 0;
-        }
-        steps.extend((!is_outside).then_some(read.step));
-    }
-    lead_s
 }

@@ -40,7 +40,6 @@ pub(super) enum State {
 
 const STATES: [State; 5] = [State::Open, State::Running, State::Held, State::Skipped, State::Finished];
 const ANSWERS: [&str; 5] = ["open", "running", "held", SKIP, "finished"];
-const ANSWERS_WITHOUT_HOLDS: [&str; 4] = ["open", "running", SKIP, "finished"];
 
 /// What a status probably means, and whether that is certain.
 fn meaning(column: &Column, text: &str) -> Option<(State, bool)> {
@@ -74,7 +73,7 @@ fn meaning(column: &Column, text: &str) -> Option<(State, bool)> {
 
 fn decide(record: &Record, column: &Column, text: &str, line: &Line) -> State {
     let mapping = record.findings.mapping;
-    let pauses = mapping.cluster_merges() && affirms(text, PAUSED);
+    let pauses = affirms(text, PAUSED);
     let meant = meaning(column, text);
     let (state, is_certain) = meant.unwrap_or((State::Open, false));
     let is_certain = is_certain && column.field != F::Note;
@@ -87,7 +86,7 @@ fn decide(record: &Record, column: &Column, text: &str, line: &Line) -> State {
                 status = excerpt(text)
             )
         }),
-        options: Options::Words(if mapping.cluster_merges() { &ANSWERS } else { &ANSWERS_WITHOUT_HOLDS }),
+        options: Options::Words(&ANSWERS),
         basis: if meant.is_some() && column.field != F::Note { Basis::Evidence } else { Basis::Guess },
         place: record.source.place(Some(column)),
         samples: record.samples(),

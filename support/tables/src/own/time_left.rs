@@ -23,7 +23,7 @@ fn is_titled_left(record: &Record, field: F) -> bool {
 /// The time that a whole order has left. Beside an open quantity, a time that has shrunk is that
 /// too.
 pub(super) fn of_order_s(line: &Line) -> Option<u32> {
-    let stated_s = order_time_s(line).filter(|_| line.cluster_merges())?;
+    let stated_s = order_time_s(line)?;
     let known_s = line.known.map_or(0, |known| {
         let steps = known.steps.iter();
         steps.map(|step| whole_work_s(step, known.quantity)).sum()

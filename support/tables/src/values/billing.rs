@@ -2,9 +2,10 @@
 
 use super::{Rounding, scaled};
 use crate::text::narrow;
+use millpool_messages::{Message, msg};
 
 /// A month in the API's form, from `2027-01`, `2027/1`, `202701` or `2027年1月`.
-pub fn month(text: &str) -> Result<String, String> {
+pub fn month(text: &str) -> Result<String, Message> {
     let text = narrow(text);
     let parts = text.trim_end_matches('月').split_once(['-', '/', '.', '年']);
     let number = |digits: &str| digits.trim().parse::<u16>().ok();
@@ -13,17 +14,18 @@ pub fn month(text: &str) -> Result<String, String> {
         .map(|(year, month)| (number(year), number(month)))
     {
         Some((Some(year @ 1970..=9999), Some(month @ 1..=12))) => Ok(format!("{year}-{month:02}")),
-        _ => Err("a year and a month, e.g. 2027-01".to_owned()),
+        _ => Err(msg!("table-expected-month", "a year and a month, e.g. 2027-01")),
     }
 }
 
 /// A percentage in basis points. The sign is required, because `0.13` could mean 13 %.
-pub fn percent_bp(text: &str) -> Result<u32, String> {
+pub fn percent_bp(text: &str) -> Result<u32, Message> {
     let text = narrow(text);
     let number = text.strip_suffix('%').or((text == "0").then_some("0"));
     let bp = number.and_then(|number| scaled(number.trim(), 100, Rounding::Exact)).filter(|bp| *bp <= 10_000);
-    bp.map(|bp| bp as u32)
-        .ok_or_else(|| "0% to 100% with the sign and at most two decimals, e.g. 13% or 2.5%".to_owned())
+    bp.map(|bp| bp as u32).ok_or_else(|| {
+        msg!("table-expected-percent", "0% to 100% with the sign and at most two decimals, e.g. 13% or 2.5%")
+    })
 }
 
 #[cfg(test)]

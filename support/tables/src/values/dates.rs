@@ -1,18 +1,16 @@
 //! Dates, weekdays and times of day.
 
+use super::expected;
 use super::{digits, skip, take};
 use crate::text::fold;
 use jiff::civil::{Date, Weekday};
-use millpool_messages::msg;
-
-/// What a date may look like.
-pub const DATE: &str = "a date with its year, e.g. 2027-01-15, 2027/1/15 or 2027年1月15日";
+use millpool_messages::{Message, msg};
 
 /// A date. Day and month before the year are accepted only if a single reading is possible.
-pub fn date(text: &str) -> Result<Date, String> {
+pub fn date(text: &str) -> Result<Date, Message> {
     let text = fold(text);
     let mut rest = text.as_str();
-    take_date(&mut rest)?.filter(|_| rest.is_empty()).ok_or_else(|| DATE.to_owned())
+    take_date(&mut rest)?.filter(|_| rest.is_empty()).ok_or_else(expected::date)
 }
 
 /// A date such as `9/2/25 8:00` with a full year first, read as `month-first`, `day-first` or `year-first`. None for a text
@@ -94,7 +92,7 @@ fn take_parts(rest: &mut &str) -> Option<[Part; 3]> {
 }
 
 /// Removes the date that `rest` starts with, and a weekday after it that agrees. An ambiguous date is an error.
-pub(super) fn take_date(rest: &mut &str) -> Result<Option<Date>, String> {
+pub(super) fn take_date(rest: &mut &str) -> Result<Option<Date>, Message> {
     use Part::{Month, Number, Year};
     let on = |year, month, day| Date::new(year, month, day).ok();
     let date = match take_parts(rest) {
@@ -110,8 +108,7 @@ pub(super) fn take_date(rest: &mut &str) -> Result<Option<Date>, String> {
                     "a date with the year first; this one is ambiguous: write {one} or {other}",
                     one,
                     other
-                )
-                .into_sentence());
+                ));
             }
             (one, other) => one.or(other),
         },
@@ -127,12 +124,12 @@ pub(super) fn take_date(rest: &mut &str) -> Result<Option<Date>, String> {
 }
 
 /// A weekday in English or Chinese: `fri`, `Friday`, `周五`, `星期五`.
-pub fn weekday(text: &str) -> Result<Weekday, String> {
+pub fn weekday(text: &str) -> Result<Weekday, Message> {
     let text = fold(text);
     let mut rest = text.as_str();
     take_weekday(&mut rest)
         .filter(|_| rest.is_empty())
-        .ok_or_else(|| msg!("table-expected-weekday", "a weekday, e.g. fri or 周五").into_sentence())
+        .ok_or_else(|| msg!("table-expected-weekday", "a weekday, e.g. fri or 周五"))
 }
 
 /// Removes the weekday that `rest` starts with.
@@ -158,15 +155,12 @@ pub(super) fn take_chinese_day(rest: &mut &str) -> Option<Weekday> {
     Weekday::from_monday_one_offset(take(rest, &days)?).ok()
 }
 
-/// What a time of day may look like.
-pub const TIME_OF_DAY: &str = "a time of day, e.g. 8:00, 17:30 or 下午5点半";
-
 /// A time of day in minutes after midnight, 0 to 1440.
-pub fn minute_of_day(text: &str) -> Result<u32, String> {
+pub(crate) fn minute_of_day(text: &str) -> Result<u32, Message> {
     let text = fold(text);
     let mut rest = text.as_str();
     let time = take_time(&mut rest).filter(|time| rest.is_empty() && time.second % 60 == 0);
-    time.map(|time| time.second / 60).ok_or_else(|| TIME_OF_DAY.to_owned())
+    time.map(|time| time.second / 60).ok_or_else(expected::time_of_day)
 }
 
 /// A time of day.

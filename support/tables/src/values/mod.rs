@@ -6,6 +6,7 @@
 
 mod billing;
 mod dates;
+pub(crate) mod expected;
 mod names;
 mod numbers;
 mod shifts;
@@ -15,22 +16,24 @@ mod tests;
 mod when;
 
 pub use billing::{month, percent_bp};
-pub(crate) use dates::year_first;
-pub use dates::{DATE, TIME_OF_DAY, date, minute_of_day, weekday};
-pub use names::{CLASS, PAUSE_RULE, class, list, pause_rule, role};
+pub use dates::{date, weekday};
+pub(crate) use dates::{minute_of_day, year_first};
+pub use names::{class, list, pause_rule, role};
 pub use numbers::{
-    COUNT, DURATION, MASS, MONEY, Rounding, TOLERANCE, count, duration_ms, duration_ms_rounded, duration_s,
-    mass_g, mass_g_rounded, money_fen, scaled, some_duration_s, some_money_fen, tolerance_um,
-    tolerance_um_rounded,
+    Rounding, count, duration_ms, duration_s, mass_g, money_fen, scaled, some_duration_s, some_money_fen,
+    tolerance_um,
 };
+pub(crate) use numbers::{duration_ms_rounded, mass_g_rounded, tolerance_um_rounded};
 pub(crate) use shifts::{NEXT_DAY, days_later};
-pub use shifts::{SHIFT, shift, shifts, shifts_text};
-pub use sizes::{SIZE, diameter_mm, round_stock, size, workpiece};
-pub use when::{Clock, Stretch, TIME, WINDOW, When};
+pub use shifts::{shift, shifts, shifts_text};
+pub use sizes::{diameter_mm, round_stock, size, workpiece};
+pub use when::{Clock, Stretch, When};
+
+use std::fmt::Display;
 
 /// Adapts a parser for clap, which names the flag and the value before this message.
-pub fn flag<T>(
-    read: impl Fn(&str) -> Result<T, String> + Clone + Send + Sync + 'static,
+pub fn flag<T, E: Display>(
+    read: impl Fn(&str) -> Result<T, E> + Clone + Send + Sync + 'static,
 ) -> impl Fn(&str) -> Result<T, String> + Clone + Send + Sync + 'static {
     move |text| read(text).map_err(|accepted| format!("expected {accepted}"))
 }

@@ -1,8 +1,9 @@
 //! Counts, durations, masses, tolerances and money.
 
+use super::expected;
 use super::{skip, take};
 use crate::text::fold;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 
 /// What to do with a value that is not a whole number of the unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,11 +61,8 @@ fn measure(mut text: &str, units: &[(&str, u64)], rounding: Rounding) -> Option<
     scaled(number, units.iter().find(|(name, _)| *name == text)?.1, rounding)
 }
 
-/// What a count may look like.
-pub const COUNT: &str = "a whole number, e.g. 20 or 2,400";
-
 /// A whole number, such as a quantity or a number of axes.
-pub fn count(text: &str) -> Result<u32, String> {
+pub fn count(text: &str) -> Result<u32, Message> {
     const WORDS: [&str; 14] =
         ["", "pc", "pcs", "piece", "pieces", "ea", "件", "个", "只", "套", "根", "台", "轴", "axes"];
     let text = fold(text);
@@ -76,17 +74,13 @@ pub fn count(text: &str) -> Result<u32, String> {
             "table-expected-no-dot",
             "a whole number without a dot: {number} is ambiguous",
             number
-        )
-        .into_sentence());
+        ));
     }
     scaled(number, unit, Rounding::Exact)
         .filter(|_| WORDS.contains(&rest))
         .and_then(|n| u32::try_from(n).ok())
-        .ok_or_else(|| COUNT.to_owned())
+        .ok_or_else(expected::count)
 }
-
-/// What a duration may look like.
-pub const DURATION: &str = "a number with s, m, h, d or w, e.g. 90s, 20m, 1h30m, 5d";
 
 const TIME_UNITS: [(&[&str], u64); 6] = [
     (&["ms", "毫秒"], 1),
@@ -98,8 +92,8 @@ const TIME_UNITS: [(&[&str], u64); 6] = [
 ];
 
 /// A duration in milliseconds, rounded as asked.
-pub fn duration_ms_rounded(text: &str, rounding: Rounding) -> Result<u64, String> {
-    read_duration_ms(&fold(text), rounding).ok_or_else(|| DURATION.to_owned())
+pub(crate) fn duration_ms_rounded(text: &str, rounding: Rounding) -> Result<u64, Message> {
+    read_duration_ms(&fold(text), rounding).ok_or_else(expected::duration)
 }
 
 fn read_duration_ms(mut rest: &str, rounding: Rounding) -> Option<u64> {
@@ -120,32 +114,32 @@ fn read_duration_ms(mut rest: &str, rounding: Rounding) -> Option<u64> {
 }
 
 /// A duration in whole milliseconds, such as a cycle time: `7.5s`, `0.125 min`.
-pub fn duration_ms(text: &str) -> Result<u32, String> {
+pub fn duration_ms(text: &str) -> Result<u32, Message> {
     u32::try_from(duration_ms_rounded(text, Rounding::Exact)?)
-        .map_err(|_| msg!("table-expected-49-days", "at most 49d").into_sentence())
+        .map_err(|_| msg!("table-expected-49-days", "at most 49d"))
 }
 
 /// A duration in whole seconds.
-pub fn duration_s(text: &str) -> Result<u32, String> {
+pub fn duration_s(text: &str) -> Result<u32, Message> {
     let ms = duration_ms_rounded(text, Rounding::Exact)?;
     if ms % 1000 != 0 {
-        return Err(format!("whole seconds: {DURATION}"));
+        return Err(msg!(
+            "table-expected-whole-seconds",
+            "whole seconds: {duration}",
+            duration = expected::duration()
+        ));
     }
-    u32::try_from(ms / 1000).map_err(|_| msg!("table-expected-49710-days", "at most 49710d").into_sentence())
+    u32::try_from(ms / 1000).map_err(|_| msg!("table-expected-49710-days", "at most 49710d"))
 }
 
 /// A duration above zero, for fields in which 0 means none.
-pub fn some_duration_s(text: &str) -> Result<u32, String> {
-    duration_s(text).and_then(|s| {
-        if s > 0 { Ok(s) } else { Err(msg!("table-expected-positive", "a value above 0").into_sentence()) }
-    })
+pub fn some_duration_s(text: &str) -> Result<u32, Message> {
+    duration_s(text)
+        .and_then(|s| if s > 0 { Ok(s) } else { Err(msg!("table-expected-positive", "a value above 0")) })
 }
 
-/// What a mass may look like.
-pub const MASS: &str = "a number with g, kg or t that comes to whole grams, e.g. 800g, 3kg, 1.2t";
-
 /// A mass in grams, rounded as asked.
-pub fn mass_g_rounded(text: &str, rounding: Rounding) -> Result<u64, String> {
+pub(crate) fn mass_g_rounded(text: &str, rounding: Rounding) -> Result<u64, Message> {
     const UNITS: [(&str, u64); 8] = [
         ("g", 1),
         ("克", 1),
@@ -156,37 +150,31 @@ pub fn mass_g_rounded(text: &str, rounding: Rounding) -> Result<u64, String> {
         ("t", 1_000_000),
         ("吨", 1_000_000),
     ];
-    measure(&fold(text), &UNITS, rounding).ok_or_else(|| MASS.to_owned())
+    measure(&fold(text), &UNITS, rounding).ok_or_else(expected::mass)
 }
 
 /// A mass in whole grams.
-pub fn mass_g(text: &str) -> Result<u64, String> {
+pub fn mass_g(text: &str) -> Result<u64, Message> {
     mass_g_rounded(text, Rounding::Exact)
 }
 
-/// What a tolerance may look like.
-pub const TOLERANCE: &str = "whole µm, e.g. 20, 20um or 0.02mm";
-
 /// A tolerance in µm, rounded as asked. A leading `±` is ignored.
-pub fn tolerance_um_rounded(text: &str, rounding: Rounding) -> Result<u32, String> {
+pub(crate) fn tolerance_um_rounded(text: &str, rounding: Rounding) -> Result<u32, Message> {
     const UNITS: [(&str, u64); 8] =
         [("", 1), ("um", 1), ("μm", 1), ("μ", 1), ("微米", 1), ("丝", 10), ("mm", 1000), ("毫米", 1000)];
     let text = fold(text);
     let mut rest = text.as_str();
     skip(&mut rest, &["±", "+/-", "+-", "≤"]);
-    measure(rest, &UNITS, rounding).and_then(|n| u32::try_from(n).ok()).ok_or_else(|| TOLERANCE.to_owned())
+    measure(rest, &UNITS, rounding).and_then(|n| u32::try_from(n).ok()).ok_or_else(expected::tolerance)
 }
 
 /// A tolerance in whole µm.
-pub fn tolerance_um(text: &str) -> Result<u32, String> {
+pub fn tolerance_um(text: &str) -> Result<u32, Message> {
     tolerance_um_rounded(text, Rounding::Exact)
 }
 
-/// What an amount of money may look like.
-pub const MONEY: &str = "CNY with at most two decimals, e.g. 5000, 1,234.56 or 400CNY";
-
 /// Money in fen.
-pub fn money_fen(text: &str) -> Result<i64, String> {
+pub fn money_fen(text: &str) -> Result<i64, Message> {
     const CURRENCY: [&str; 6] = ["¥", "cn¥", "cny", "rmb", "yuan", "元"];
     let text = fold(text);
     let mut rest = text.as_str();
@@ -199,16 +187,12 @@ pub fn money_fen(text: &str) -> Result<i64, String> {
     scaled(number, unit, Rounding::Exact)
         .filter(|_| rest.is_empty() && !third_decimal)
         .and_then(|fen| i64::try_from(fen).ok())
-        .ok_or_else(|| MONEY.to_owned())
+        .ok_or_else(expected::money)
 }
 
 /// An amount above zero, for fields in which 0 means no limit.
-pub fn some_money_fen(text: &str) -> Result<i64, String> {
+pub fn some_money_fen(text: &str) -> Result<i64, Message> {
     money_fen(text).and_then(|fen| {
-        if fen > 0 {
-            Ok(fen)
-        } else {
-            Err(msg!("table-expected-positive", "a value above 0").into_sentence())
-        }
+        if fen > 0 { Ok(fen) } else { Err(msg!("table-expected-positive", "a value above 0")) }
     })
 }

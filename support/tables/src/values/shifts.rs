@@ -1,13 +1,12 @@
 //! Weekly shifts.
 
 use super::dates::{Half, take_chinese_day, take_time, take_weekday};
+use super::expected;
 use super::{skip, take};
 use crate::text::fold;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::Shift;
 use std::collections::BTreeSet;
-
-/// What a weekly shift may look like.
-pub const SHIFT: &str = "days and hours, e.g. 'mon-fri 18:00-06:00', 'sat,sun 00:00-24:00'";
 
 const SEPARATORS: [&str; 9] = [",", "、", ";", "/", "&", "+", "|", "and", "和"];
 const TO: [&str; 6] = ["-", "--", "~", "至", "到", "to"];
@@ -22,19 +21,20 @@ pub(crate) fn days_later(weekdays: &[u32], days: u32) -> Vec<u32> {
 }
 
 /// One weekly shift.
-pub fn shift(text: &str) -> Result<Shift, String> {
-    let [shift] =
-        <[Shift; 1]>::try_from(shifts(text)?).map_err(|_| format!("one shift at a time: {SHIFT}"))?;
+pub fn shift(text: &str) -> Result<Shift, Message> {
+    let [shift] = <[Shift; 1]>::try_from(shifts(text)?).map_err(|_| {
+        msg!("table-expected-one-shift", "one shift at a time: {shift}", shift = expected::shift())
+    })?;
     Ok(shift)
 }
 
 /// Weekly shifts: days followed by one or more ranges of hours, any number of times.
 ///
 /// Examples: `mon-fri 08:00-12:00, 13:00-17:00; sat 08:00-12:00` and `周一至周五 8:00-12:00，13:00-17:00`.
-pub fn shifts(text: &str) -> Result<Vec<Shift>, String> {
+pub fn shifts(text: &str) -> Result<Vec<Shift>, Message> {
     let text = fold(text);
     let text = if ALWAYS.contains(&text.trim_end_matches("小时")) { "daily 0:00-24:00" } else { &text };
-    read_shifts(text).ok_or_else(|| SHIFT.to_owned())
+    read_shifts(text).ok_or_else(expected::shift)
 }
 
 fn read_shifts(mut rest: &str) -> Option<Vec<Shift>> {

@@ -1,26 +1,25 @@
 //! Work envelopes and workpieces: boxes and round stock.
 
+use super::expected;
 use super::numbers::{Rounding, number, scaled};
 use super::{skip, take};
 use crate::text::fold;
+use millpool_messages::Message;
 use millpool_proto::v1::{Order, Size};
-
-/// What a size may look like.
-pub const SIZE: &str = "three edges in mm, e.g. 200x120x60.5, or round stock, e.g. Φ50x200";
 
 const DIAMETER: [&str; 9] = ["φ", "ϕ", "ф", "ø", "⌀", "∅", "d", "dia", "直径"];
 const LABELS: [&str; 9] = ["x", "y", "z", "l", "w", "h", "长", "宽", "高"];
 const UNITS: [(&str, u64); 6] = [("mm", 1), ("毫米", 1), ("cm", 10), ("厘米", 10), ("m", 1000), ("米", 1000)];
 
 /// A work envelope, X Y Z as written. Fractions of a millimetre are rounded down.
-pub fn size(text: &str) -> Result<Size, String> {
-    let [x_mm, y_mm, z_mm] = edges(&fold(text), Rounding::Down).ok_or_else(|| SIZE.to_owned())?;
+pub fn size(text: &str) -> Result<Size, Message> {
+    let [x_mm, y_mm, z_mm] = edges(&fold(text), Rounding::Down).ok_or_else(expected::size)?;
     Ok(Size { x_mm, y_mm, z_mm })
 }
 
 /// The box around a workpiece, longest edge first. Fractions of a millimetre are rounded up.
-pub fn workpiece(text: &str) -> Result<Size, String> {
-    let mut edges = edges(&fold(text), Rounding::Up).ok_or_else(|| SIZE.to_owned())?;
+pub fn workpiece(text: &str) -> Result<Size, Message> {
+    let mut edges = edges(&fold(text), Rounding::Up).ok_or_else(expected::size)?;
     edges.sort_unstable();
     let [z_mm, y_mm, x_mm] = edges;
     Ok(Size { x_mm, y_mm, z_mm })

@@ -121,7 +121,7 @@ fn stretches() {
     assert!(length("2026-11-28 08:00..2026-11-28 08:00").is_err());
     assert!(length("2026-11-28 08:00..2026-11-27 08:00").is_err());
     for text in ["2026-11-28 08:00", "sat..sun", "2026-12-24..2026-12-26", "sat..2026-12-26[Asia/Shanghai]"] {
-        assert_eq!(Stretch::read(text), Err(WINDOW.to_owned()), "{text}");
+        assert_eq!(Stretch::read(text), Err(expected::stretch()), "{text}");
     }
 }
 
@@ -147,8 +147,8 @@ fn a_stretch_by_weekdays_is_the_one_that_goes_on_or_else_the_next() {
     let from_s = clock().now_s() + 5 * DAY_S;
     let stretch = Stretch::read("mon 00:00..+12h").unwrap().resolve_after_s(from_s, &clock()).unwrap();
     assert_eq!(stretch.0, from_s - 10 * 3600 - 1800 + 7 * DAY_S, "the Monday after that one");
-    let refused: Result<String, String> = begins("sat 20:00..sat 06:00");
-    assert!(refused.is_err_and(|accepted| accepted.contains("next morning")));
+    let refused: Result<String, millpool_messages::Message> = begins("sat 20:00..sat 06:00");
+    assert!(refused.is_err_and(|accepted| accepted.english().contains("next morning")));
 }
 
 #[test]
@@ -249,7 +249,7 @@ fn dates_as_people_write_them() {
     assert_eq!(When::read("周五17:00"), When::read("fri 17:00"));
     assert_eq!(When::read("21天后"), When::read("+21d"));
     let ambiguous = When::read("03/04/2027").unwrap_err();
-    assert!(ambiguous.contains("ambiguous: write 2027-03-04 or 2027-04-03"), "{ambiguous}");
+    assert!(ambiguous.english().contains("ambiguous: write 2027-03-04 or 2027-04-03"), "{ambiguous}");
     for text in ["2027/2/30", "1月15日", "27/1/15", "2027年1月15日（周六）", "2027/1"] {
         assert!(When::read(text).is_err(), "{text}");
     }

@@ -1,10 +1,11 @@
 //! Points in time and stretches of time, absolute or relative to now.
 
 use super::dates::{take_date, take_time, take_weekday};
+use super::expected;
 use super::{duration_s, take};
 use crate::text::narrow;
 use jiff::{SignedDuration, Timestamp, ZonedDateTime, civil, tz::TimeZone};
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 
 /// The current time and the time zone in which relative and local times are read and shown.
 #[derive(Clone, Debug)]
@@ -21,10 +22,6 @@ impl Clock {
         self.now.as_second()
     }
 }
-
-/// What a time may look like.
-pub const TIME: &str = "+5d, 'fri 17:00', 'tomorrow 08:00', 2026-11-28, '2026-11-28 17:00' or \
-                        2026-11-28T17:00:00+08:00";
 
 /// A time as it was written; what it means depends on now and on the time zone.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,7 +40,7 @@ pub enum When {
 
 impl When {
     /// Reads a time.
-    pub fn read(text: &str) -> Result<Self, String> {
+    pub fn read(text: &str) -> Result<Self, Message> {
         let text = narrow(text);
         let text = text.as_str();
         if text.eq_ignore_ascii_case("now") || text == "现在" {
@@ -64,8 +61,7 @@ impl When {
             return Err(msg!(
                 "table-expected-zone",
                 "a time in a known time zone, e.g. 2026-11-28T17:00[Asia/Shanghai]"
-            )
-            .into_sentence());
+            ));
         }
         if let Ok(local) = text.parse::<civil::DateTime>() {
             return Ok(Self::Local(local));
@@ -82,11 +78,11 @@ impl When {
                 Self::Local(date.saturating_add(SignedDuration::from_hours(24 * carry)).to_datetime(time))
             })
         };
-        read.ok_or_else(|| TIME.to_owned())
+        read.ok_or_else(expected::time)
     }
 
     /// The time that is meant, in seconds since the Unix epoch.
-    pub fn resolve_s(&self, clock: &Clock) -> Result<i64, String> {
+    pub fn resolve_s(&self, clock: &Clock) -> Result<i64, Message> {
         let here = clock.now.to_zoned_datetime(clock.zone.clone());
         let local = match self {
             Self::In(seconds) => return Ok(clock.now_s() + i64::from(*seconds)),
@@ -106,14 +102,14 @@ impl When {
                 }
             }
         };
-        let zoned = clock.zone.to_zoned_datetime(local).map_err(|error| error.to_string())?;
+        let zoned = clock.zone.to_zoned_datetime(local).map_err(Message::verbatim)?;
         Ok(zoned.timestamp().as_second())
     }
 
     /// The same, but a weekday is the next one after that time instead of now: the end of what begins then.
-    pub fn resolve_after_s(&self, after_s: i64, clock: &Clock) -> Result<i64, String> {
+    pub fn resolve_after_s(&self, after_s: i64, clock: &Clock) -> Result<i64, Message> {
         let now = match self {
-            Self::Weekday(..) => Timestamp::from_second(after_s).map_err(|error| error.to_string())?,
+            Self::Weekday(..) => Timestamp::from_second(after_s).map_err(Message::verbatim)?,
             _ => clock.now,
         };
         self.resolve_s(&Clock { now, zone: clock.zone.clone() })
@@ -128,10 +124,6 @@ fn time_of_day(text: &str) -> Option<(i64, civil::Time)> {
     Some((i64::from(second / 86_400), time.ok()?))
 }
 
-/// What a stretch of time may look like.
-pub const WINDOW: &str = "START..END, each a time, END with its time of day or as +DURATION after the start, e.g. \
-                          'sat 00:00..mon 00:00' or 'tomorrow 08:00..+10h'";
-
 const DAY_S: i64 = 86_400;
 
 /// A stretch of time as it was written.
@@ -143,27 +135,30 @@ pub struct Stretch {
 
 impl Stretch {
     /// Reads a stretch of time.
-    pub fn read(text: &str) -> Result<Self, String> {
+    pub fn read(text: &str) -> Result<Self, Message> {
         let text = narrow(text);
-        let (start, end) = text.split_once("..").ok_or_else(|| WINDOW.to_owned())?;
+        let (start, end) = text.split_once("..").ok_or_else(expected::stretch)?;
         // A day alone is its first moment, but as an end it would be meant to include the whole day.
         if !end.contains([':', '点', '时']) && !end.trim_start().starts_with('+') {
-            return Err(WINDOW.to_owned());
+            return Err(expected::stretch());
         }
         let side = |text| {
-            When::read(text).map_err(|why| if why.contains("ambiguous") { why } else { WINDOW.to_owned() })
+            When::read(text).map_err(|why| {
+                if why.id() == "table-expected-year-first" { why } else { expected::stretch() }
+            })
         };
         Ok(Self { start: side(start)?, end: side(end)? })
     }
 
     /// Its start and end, in seconds since the Unix epoch. Weekdays are those after `after_s`; but what goes on now, and is no longer
     /// than a day, is not meant for next week.
-    pub fn resolve_after_s(&self, after_s: i64, clock: &Clock) -> Result<(i64, i64), String> {
+    pub fn resolve_after_s(&self, after_s: i64, clock: &Clock) -> Result<(i64, i64), Message> {
         let next = self.after_s(after_s, clock)?;
         match (&self.start, &self.end) {
-            (When::Weekday(from, start), When::Weekday(to, end)) if from == to && end < start => {
-                Err("an end after the start; for the next morning, name the next weekday".to_owned())
-            }
+            (When::Weekday(from, start), When::Weekday(to, end)) if from == to && end < start => Err(msg!(
+                "table-expected-next-weekday",
+                "an end after the start; for the next morning, name the next weekday"
+            )),
             (When::Weekday(..), When::Weekday(..) | When::In(_)) if after_s <= clock.now_s() => {
                 let begun = self.after_s(after_s - 7 * DAY_S, clock)?;
                 Ok(if begun.1 > after_s && begun.1 - begun.0 <= DAY_S { begun } else { next })
@@ -172,12 +167,16 @@ impl Stretch {
         }
     }
 
-    fn after_s(&self, after_s: i64, clock: &Clock) -> Result<(i64, i64), String> {
+    fn after_s(&self, after_s: i64, clock: &Clock) -> Result<(i64, i64), Message> {
         let start_s = self.start.resolve_after_s(after_s, clock)?;
         let end_s = match self.end {
             When::In(seconds) => start_s + i64::from(seconds),
             _ => self.end.resolve_after_s(start_s, clock)?,
         };
-        if end_s <= start_s { Err("an end after the start".to_owned()) } else { Ok((start_s, end_s)) }
+        if end_s <= start_s {
+            Err(msg!("table-expected-later-end", "an end after the start"))
+        } else {
+            Ok((start_s, end_s))
+        }
     }
 }

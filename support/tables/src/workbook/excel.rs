@@ -7,16 +7,20 @@ use crate::text::excerpt;
 use calamine::{
     Data, Dimensions, ExcelDateTime, Reader as _, SheetType, SheetVisible, Xls, XlsError, XlsOptions, Xlsx,
 };
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::io::{self, Cursor, Read as _};
 
-fn unreadable(error: impl Display) -> String {
-    msg!("table-file-unreadable", "the file cannot be read as an Excel workbook ({why}); open it and save it as xlsx, without a password", why = excerpt(&error.to_string())).into_sentence()
+fn unreadable(error: impl Display) -> Message {
+    msg!(
+        "table-file-unreadable",
+        "the file cannot be read as an Excel workbook ({why}); open it and save it as xlsx, without a password",
+        why = excerpt(&error.to_string())
+    )
 }
 
-pub(super) fn xlsx(bytes: &[u8], budget: &mut Budget) -> Result<Vec<Sheet>, String> {
+pub(super) fn xlsx(bytes: &[u8], budget: &mut Budget) -> Result<Vec<Sheet>, Message> {
     check_unpacked_size(bytes, budget)?;
     let mut book = Xlsx::new(Cursor::new(bytes)).map_err(unreadable)?;
     let (mut sheets, mut formatting) = (Vec::new(), marks::xlsx::Reader::new(bytes).map_err(unreadable)?);
@@ -39,12 +43,12 @@ pub(super) fn xlsx(bytes: &[u8], budget: &mut Budget) -> Result<Vec<Sheet>, Stri
     Ok(sheets)
 }
 
-pub(super) fn xls(bytes: &[u8], budget: &mut Budget) -> Result<Vec<Sheet>, String> {
+pub(super) fn xls(bytes: &[u8], budget: &mut Budget) -> Result<Vec<Sheet>, Message> {
     let mut options = XlsOptions::default();
     options.max_cells = CELLS_MAX;
     let mut book = Xls::new_with_options(Cursor::new(bytes), options).map_err(|error| match error {
         XlsError::CellLimitExceeded { .. } => {
-            msg!("table-file-range", "the used range has more than the limit of 3,000,000 cells; delete stray cells, or save the file as xlsx").into_sentence()
+            msg!("table-file-range", "the used range has more than the limit of 3,000,000 cells; delete stray cells, or save the file as xlsx")
         }
         error => unreadable(error),
     })?;
@@ -79,7 +83,7 @@ fn worksheets(all: &[calamine::Sheet]) -> Vec<Sheet> {
 }
 
 /// Checks the declared sizes first, which is quick, and then the real ones, because a declared size can be wrong.
-fn check_unpacked_size(bytes: &[u8], budget: &mut Budget) -> Result<(), String> {
+fn check_unpacked_size(bytes: &[u8], budget: &mut Budget) -> Result<(), Message> {
     let mut archive = zip::ZipArchive::new(Cursor::new(bytes)).map_err(unreadable)?;
     if archive.decompressed_size().is_some_and(|size| size > u128::from(UNPACKED_BYTES_MAX)) {
         return Err(too_large_unpacked());
@@ -101,7 +105,7 @@ struct Grid<'a> {
 }
 
 impl Grid<'_> {
-    fn put_value(&mut self, at: (u32, u32), value: &Data) -> Result<(), String> {
+    fn put_value(&mut self, at: (u32, u32), value: &Data) -> Result<(), Message> {
         match value {
             Data::Empty => Ok(()),
             Data::String(text) => self.put(at, CellKind::Text, trimmed(text)),
@@ -116,7 +120,7 @@ impl Grid<'_> {
         }
     }
 
-    fn put(&mut self, (row, column): (u32, u32), kind: CellKind, text: &str) -> Result<(), String> {
+    fn put(&mut self, (row, column): (u32, u32), kind: CellKind, text: &str) -> Result<(), Message> {
         if !text.is_empty() {
             let cells = self.rows.entry(row).or_default();
             self.budget.spend(usize::from(cells.is_empty()), 1, text.len())?;
@@ -133,7 +137,7 @@ impl Grid<'_> {
     }
 
     /// Copies the value of each merged range into the rows below that have values of their own.
-    fn finish(mut self, merged: &[Dimensions], marks: &Marks) -> Result<Vec<Row>, String> {
+    fn finish(mut self, merged: &[Dimensions], marks: &Marks) -> Result<Vec<Row>, Message> {
         self.sort();
         for (row, cells) in &mut self.rows {
             cells.iter_mut().for_each(|cell| marks.apply_to_cell(*row, cell));

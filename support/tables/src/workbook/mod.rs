@@ -7,7 +7,7 @@ mod marks;
 use crate::problem::Problem;
 use crate::sheet::{HEADER_ROWS_MAX, Sheet};
 use crate::text::excerpt;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 
 /// Largest file, bytes.
 pub const FILE_BYTES_MAX: usize = 20 << 20;
@@ -16,9 +16,9 @@ pub const FILES_MAX: usize = 20;
 /// Most rows with a value in a file, not counting titles and headers.
 pub const ROWS_MAX: usize = 100_000;
 /// Most cells with a value in a file.
-pub const CELLS_MAX: usize = 3_000_000;
+const CELLS_MAX: usize = 3_000_000;
 /// Largest unpacked size of an xlsx file, bytes.
-pub const UNPACKED_BYTES_MAX: u64 = 200 << 20;
+const UNPACKED_BYTES_MAX: u64 = 200 << 20;
 
 /// The sheets of an xlsx or xls file, or the one sheet of a CSV file.
 #[derive(Debug)]
@@ -35,24 +35,18 @@ impl Workbook {
     /// Reads files, given by name and content, as one workbook. If there are several, a sheet is named `FILE: SHEET`.
     pub fn read_all(files: &[(&str, &[u8])]) -> Result<Self, Problem> {
         if files.len() > FILES_MAX {
-            return Err(Problem::of_file(
-                msg!(
-                    "table-file-count",
-                    "an import takes at most {most} files; combine them",
-                    most = FILES_MAX
-                )
-                .into_sentence(),
-            ));
+            return Err(Problem::of_file(msg!(
+                "table-file-count",
+                "an import takes at most {most} files; combine them",
+                most = FILES_MAX
+            )));
         }
         if files.iter().map(|(_, bytes)| bytes.len()).sum::<usize>() > FILE_BYTES_MAX {
-            return Err(Problem::of_file(
-                msg!(
-                    "table-file-large",
-                    "the file is larger than the limit of {mb} MB; split it",
-                    mb = FILE_BYTES_MAX >> 20
-                )
-                .into_sentence(),
-            ));
+            return Err(Problem::of_file(msg!(
+                "table-file-large",
+                "the file is larger than the limit of {mb} MB; split it",
+                mb = FILE_BYTES_MAX >> 20
+            )));
         }
         let (mut sheets, mut budget) = (Vec::<Sheet>::new(), Budget::default());
         for (at, (name, bytes)) in files.iter().enumerate() {
@@ -71,8 +65,7 @@ impl Workbook {
             let read = read.and_then(|sheets| {
                 let is_empty = files.len() > 1 && sheets.iter().all(|sheet| sheet.rows.is_empty());
                 if is_empty {
-                    Err(msg!("table-file-blank", "the file is empty; export it again, or leave it out")
-                        .into_sentence())
+                    Err(msg!("table-file-blank", "the file is empty; export it again, or leave it out"))
                 } else {
                     Ok(sheets)
                 }
@@ -95,15 +88,12 @@ impl Workbook {
         let Some(at) = self.sheets.iter().position(|sheet| sheet.name.trim() == name.trim()) else {
             let names: Vec<_> =
                 self.sheets.iter().map(|sheet| format!("'{}'", excerpt(&sheet.name))).collect();
-            return Err(Problem::of_file(
-                msg!(
-                    "table-no-sheet",
-                    "no sheet '{name}'; the file has {names}",
-                    name = excerpt(name),
-                    names = names.join(", ")
-                )
-                .into_sentence(),
-            ));
+            return Err(Problem::of_file(msg!(
+                "table-no-sheet",
+                "no sheet '{name}'; the file has {names}",
+                name = excerpt(name),
+                names = names.join(", ")
+            )));
         };
         Ok(Self { sheets: vec![Sheet { hidden: false, ..self.sheets.swap_remove(at) }] })
     }
@@ -118,12 +108,12 @@ struct Budget {
     unpacked: u64,
 }
 
-pub(crate) fn too_many_rows() -> String {
-    msg!("table-file-rows", "the file has more than the limit of 100,000 rows; split it").into_sentence()
+pub(crate) fn too_many_rows() -> Message {
+    msg!("table-file-rows", "the file has more than the limit of 100,000 rows; split it")
 }
 
 impl Budget {
-    fn spend(&mut self, rows: usize, cells: usize, bytes: usize) -> Result<(), String> {
+    fn spend(&mut self, rows: usize, cells: usize, bytes: usize) -> Result<(), Message> {
         self.rows += rows;
         self.cells += cells;
         self.bytes += bytes as u64;
@@ -133,8 +123,7 @@ impl Budget {
             Err(msg!(
                 "table-file-cells",
                 "the file has more than the limit of 3,000,000 cells; delete the columns that are not needed"
-            )
-            .into_sentence())
+            ))
         } else if self.bytes > UNPACKED_BYTES_MAX {
             Err(too_large_unpacked())
         } else {
@@ -143,13 +132,12 @@ impl Budget {
     }
 }
 
-fn too_large_unpacked() -> String {
+fn too_large_unpacked() -> Message {
     msg!(
         "table-file-unpacked",
         "the file unpacks to more than the limit of {mb} MB; split it",
         mb = UNPACKED_BYTES_MAX >> 20
     )
-    .into_sentence()
 }
 
 /// Removes the padding around a cell's text.

@@ -1,12 +1,12 @@
 //! Tests of calendar tables.
 
-use crate::{assert_problems, book};
+use crate::{Outcome, assert_problems, book, outcome};
 use millpool_proto::v1::Calendar;
 use millpool_tables::values::shifts_text;
-use millpool_tables::{Outcome, calendar};
+use millpool_tables::{Mapping, calendar};
 
 pub fn read(bytes: impl AsRef<[u8]>) -> Outcome<Calendar> {
-    calendar::read(&book(bytes), &Calendar::default())
+    outcome(calendar::review(&book(bytes), &Calendar::default(), &Mapping::default()))
 }
 
 fn days(calendar: &Calendar) -> String {
@@ -42,8 +42,13 @@ fn a_break_after_midnight_moves_the_rest_of_the_shift_to_the_next_day() {
 #[test]
 fn a_list_of_holidays_keeps_the_shifts_and_earlier_dates() {
     let old = read("shifts,date\ntue-sat 8:00-17:00,\n,2027-01-01\n,2027-05-02").unwrap().content;
-    let new =
-        calendar::read(&book("节日,放假时间,补班日期\n劳动节,2027/5/1、5/3,2027/5/9"), &old).unwrap().content;
+    let new = outcome(calendar::review(
+        &book("节日,放假时间,补班日期\n劳动节,2027/5/1、5/3,2027/5/9"),
+        &old,
+        &Mapping::default(),
+    ))
+    .unwrap()
+    .content;
     assert_eq!((days(&new).as_str(), &new.shifts), ("01-01=0 05-01=0 05-03=0 05-09=2", &old.shifts));
 }
 

@@ -12,8 +12,8 @@ fn csv_as_it_is_saved() {
     let utf_16 = |text: String| text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<u8>>();
     let variants: [Vec<u8>; 10] = [
         LIST.replace(',', ";").replace('.', ",").into(),
-        utf_16(LIST.replace(',', "\t").replace('\n', "\r\n")),
-        LIST.replace(',', "，").replace('\n', "\r").into(),
+        utf_16(format!("\u{feff}{LIST}").replace(',', "\t").replace('\n', "\r\n")),
+        LIST.replace('\n', "\r").into(),
         format!("\u{feff}sep=|\n{}", LIST.replace(',', "|")).into(),
         format!("\"{}\"", LIST.trim().replace(',', "\", \"").replace('\n', "\"\n\"")).into(),
         format!("Orders; week 1; draft\nOrder:,all\n\n{LIST},,,\nTotal,2408\n").into(),
@@ -24,6 +24,32 @@ fn csv_as_it_is_saved() {
     ];
     for bytes in variants {
         assert_eq!(orders(&bytes), orders(LIST), "{}", String::from_utf8_lossy(&bytes));
+    }
+}
+
+#[test]
+fn the_header_decides_between_commas_and_semicolons() {
+    let commas = "order,qty,material,size,due,process,run (s),remark\nA,1,steel,1x1x1,+9d,mill,1.5,a;b;c;d;e;f;g;h;i;j;k;l;m;n;o;p\n";
+    let semicolons = "order;qty;material;size;due;process;run (s);remark\nA;1;steel;1x1x1;+9d;mill;1,5;a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p\n";
+
+    for text in [commas, semicolons] {
+        assert_eq!(orders(text)[0].route[0].run_ms_per_piece, 1500, "{text}");
+    }
+}
+
+#[test]
+fn a_csv_file_that_cannot_be_read_is_refused_with_its_cause() {
+    let unmarked: Vec<u8> = LIST.encode_utf16().flat_map(u16::to_le_bytes).collect();
+
+    for (bytes, cause) in [
+        (&unmarked[..], "UTF-16 without a byte order mark"),
+        (b"order,remark\nA,\xd850\n", "line 2 is not UTF-8"),
+        (LIST.replace(',', "，").as_bytes(), "replace the full-width commas"),
+        (b"a,b\n\"1\n2\",3\n\n4,\"5\n6,7\n", "line 5: a quotation mark"),
+        (b"a,b\n1,\"", "line 2: a quotation mark"),
+    ] {
+        let problem = Workbook::read(bytes).unwrap_err().to_string();
+        assert!(problem.contains(cause), "{problem}");
     }
 }
 
@@ -88,7 +114,7 @@ fn xlsx_with_merged_cells_dates_and_several_sheets() {
 
 #[test]
 fn files_past_a_limit_or_of_another_kind_are_refused() {
-    let refusal = |bytes: &[u8]| Workbook::read(bytes).unwrap_err().message;
+    let refusal = |bytes: &[u8]| Workbook::read(bytes).unwrap_err().message.to_string();
     assert!(refusal(&vec![b'a'; FILE_BYTES_MAX + 1]).contains("20 MB"));
     assert!(refusal("1\n".repeat(101_000).as_bytes()).contains("100,000 rows"));
     assert!(refusal(b"order,note\nA,\"open\nB,x\n").contains("line 2"));

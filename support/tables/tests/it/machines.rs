@@ -1,14 +1,19 @@
 //! Tests of machine lists and templates.
 
-use crate::{assert_problems, book, catalogue};
+use crate::{Outcome, assert_problems, book, catalogue, outcome};
 use millpool_proto::v1::{Changeover, ImportedMachine, Machine, MachineClass, Offer, PowerModel, Size};
 use millpool_tables::machines::{self, MachineRow, Plant};
 use millpool_tables::values::{shifts, shifts_text};
 use millpool_tables::write::{Format, Language};
-use millpool_tables::{Outcome, export, templates};
+use millpool_tables::{Mapping, export, templates};
 
 fn read(bytes: impl AsRef<[u8]>, machines: &[Machine], offers: &[Offer]) -> Outcome<Vec<MachineRow>> {
-    machines::read(&book(bytes), Plant { id: "hall", machines, offers, catalogue: &catalogue() })
+    outcome(machines::review(
+        &book(bytes),
+        Plant { id: "hall", machines, offers, catalogue: &catalogue() },
+        &[],
+        &Mapping::default(),
+    ))
 }
 
 fn first(outcome: Outcome<Vec<MachineRow>>) -> (Machine, ImportedMachine) {
@@ -200,16 +205,13 @@ fn a_price_per_shift_is_never_read_as_hourly() {
         ("单位", "元/天"),
         ("price unit", "CNY/min"),
     ] {
-        let review = |mapping: &millpool_tables::Mapping| {
+        let review = |mapping: &Mapping| {
             let plant = Plant { id: "hall", machines: &[], offers: &[], catalogue: &catalogue() };
             machines::review(&book(table(title, unit)), plant, &[], mapping)
         };
         let suggested = review(&Default::default()).mapping_json();
         assert!(suggested.contains("price-unit: "), "{suggested}");
-        assert!(
-            review(&millpool_tables::Mapping::read(suggested.as_bytes()).unwrap()).content.is_none(),
-            "{unit}"
-        );
+        assert!(review(&Mapping::read(suggested.as_bytes()).unwrap()).content.is_none(), "{unit}");
     }
     for (title, unit) in
         [("计价单位", "元/小时"), ("计费方式", "按台时"), ("rate unit", "per hour"), ("单位", "台")]

@@ -20,7 +20,7 @@ mod unread;
 use jiff::tz::TimeZone;
 use millpool_proto::v1::{Catalogue, CatalogueEntry};
 use millpool_tables::values::Clock;
-use millpool_tables::{Outcome, Workbook};
+use millpool_tables::{Problem, Review, Workbook};
 
 fn catalogue() -> Catalogue {
     let entries = |lines: &[&str]| {
@@ -56,6 +56,20 @@ fn book(bytes: impl AsRef<[u8]>) -> Workbook {
     Workbook::read(bytes.as_ref()).expect("a readable file")
 }
 
+/// A table that was read without problems.
+#[derive(Debug)]
+struct Read<T> {
+    content: T,
+    notes: Vec<String>,
+}
+
+type Outcome<T> = Result<Read<T>, Vec<Problem>>;
+
+fn outcome<T>(review: Review<T>) -> Outcome<T> {
+    let notes = review.notes.iter().map(ToString::to_string).collect();
+    Ok(Read { content: review.content.ok_or(review.problems)?, notes })
+}
+
 /// Asserts that a table has exactly these problems, each given as its place and a part of its message.
 #[track_caller]
 fn assert_problems<T: std::fmt::Debug>(outcome: Outcome<T>, expected: &[(&str, &str)]) {
@@ -64,6 +78,6 @@ fn assert_problems<T: std::fmt::Debug>(outcome: Outcome<T>, expected: &[(&str, &
         problems.iter().map(|problem| format!("{}{}", problem.column, problem.row)).collect();
     assert_eq!(places, expected.iter().map(|(place, _)| *place).collect::<Vec<_>>(), "{problems:#?}");
     for (problem, (_, part)) in problems.iter().zip(expected) {
-        assert!(problem.message.contains(part), "{problem}");
+        assert!(problem.message.english().contains(part), "{problem}");
     }
 }

@@ -1,6 +1,6 @@
 //! Tests of what is understood, what is asked, and the answers.
 
-use crate::{assert_problems, book, catalogue, clock};
+use crate::{assert_problems, book, catalogue, clock, outcome};
 use millpool_proto::v1::Calendar;
 use millpool_tables::machines::{self, Plant};
 use millpool_tables::orders::{self, TableOrder};
@@ -17,7 +17,7 @@ pub fn mapping(text: &str) -> Mapping {
 }
 
 pub fn review(book: &Workbook, mapping: &Mapping) -> Review<Vec<TableOrder>> {
-    orders::review(book, &catalogue(), &[], &clock(), mapping)
+    orders::review(book, &catalogue(), &[], &[], &clock(), mapping)
 }
 
 /// The open questions' subjects, and the content after one round in which the written suggestions are accepted.
@@ -196,7 +196,7 @@ fn answers_override_suggestions_and_wrong_ones_are_located() {
         ("[constants]\ncolour = 'red'", "'colour'"),
     ] {
         let problems = with(text).problems;
-        assert!(problems.iter().any(|found| found.problem.to_string().contains(expected)), "{problems:#?}");
+        assert!(problems.iter().any(|found| found.to_string().contains(expected)), "{problems:#?}");
     }
     assert!(Mapping::read(b"[steps]\na = b").unwrap_err().english().starts_with("line 2"));
     assert_eq!(Mapping::read(b"[step]").unwrap_err().id(), "table-mapping-section");
@@ -276,11 +276,20 @@ k1,空压机,,,,9000,,,,,在用";
     lathe.certificates = vec!["ISO9001".into()];
     let plant = Plant { machines: &[lathe], ..plant };
     for (cell, kept) in [("", 1), ("none", 0)] {
-        let rows =
-            machines::read(&book(format!("id,rate,certificates\nc1,99,{cell}")), plant).unwrap().content;
+        let rows = outcome(machines::review(
+            &book(format!("id,rate,certificates\nc1,99,{cell}")),
+            plant,
+            &[],
+            &Mapping::default(),
+        ))
+        .unwrap()
+        .content;
         assert_eq!(rows[0].imported.machine.as_ref().unwrap().certificates.len(), kept);
     }
-    assert_problems(machines::read(&book("id,单价(元)\nc1,286000"), plant), &[("B1", "not certain")]);
+    assert_problems(
+        outcome(machines::review(&book("id,单价(元)\nc1,286000"), plant, &[], &Mapping::default())),
+        &[("B1", "not certain")],
+    );
 }
 
 #[test]

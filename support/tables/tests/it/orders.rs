@@ -1,10 +1,10 @@
 //! Tests of order lists.
 
-use crate::{assert_problems, book, catalogue, clock};
+use crate::{Outcome, assert_problems, book, catalogue, clock, outcome};
 use millpool_proto::v1::{
     Booking, BookingStatus, MachineClass, Operation, Order, OrderDetails, PauseRule, Size,
 };
-use millpool_tables::Outcome;
+use millpool_tables::Mapping;
 use millpool_tables::booked::{Booked, Standing};
 use millpool_tables::orders::{self, TableOrder};
 use millpool_tables::values::Clock;
@@ -18,7 +18,7 @@ A-2,8,40Cr,200x80x80,7.9,2027-01-20 17:00,10,lathe,30,25,
 ";
 
 pub fn read(bytes: impl AsRef<[u8]>) -> Outcome<Vec<TableOrder>> {
-    orders::read(&book(bytes), &catalogue(), &clock())
+    outcome(orders::review(&book(bytes), &catalogue(), &[], &[], &clock(), &Mapping::default()))
 }
 
 pub fn orders(bytes: impl AsRef<[u8]>) -> Vec<Order> {
@@ -167,7 +167,10 @@ fn an_order_is_recognised_days_later_with_a_relative_date_and_without_a_referenc
     let later = Clock { now: "2027-01-09T15:00:00+08:00".parse().unwrap(), ..clock() };
     for due in ["+21d", "fri 17:00", "2027/2/1"] {
         let bookings = [booking(&orders(table(due))[0], BookingStatus::Confirmed)];
-        let again = orders::read(&book(table(due)), &catalogue, &later).unwrap().content;
+        let again =
+            outcome(orders::review(&book(table(due)), &catalogue, &[], &[], &later, &Mapping::default()))
+                .unwrap()
+                .content;
         let booked = Booked::new(&bookings, &catalogue, &later);
         assert_eq!(booked.standing(&again[0]), Standing::Same(&bookings[0]), "{due}");
         assert!(

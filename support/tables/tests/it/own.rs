@@ -14,15 +14,14 @@ use millpool_tables::{Mapping, Review, Workbook, templates};
 
 /// Reads an export at a plant that has applied `earlier`.
 pub fn review(book: &Workbook, earlier: &OwnChange, mapping: &Mapping) -> Review<OwnImport> {
-    review_at(book, earlier, mapping, 19, |_| {})
+    review_planned(book, earlier, mapping, |_| {})
 }
 
-/// The same with a storage format. `plan` completes the view of each known order.
-pub fn review_at(
+/// The same, where `plan` completes the view of each known order.
+pub fn review_planned(
     book: &Workbook,
     earlier: &OwnChange,
     mapping: &Mapping,
-    format: u32,
     plan: impl Fn(&mut OwnOrderView),
 ) -> Review<OwnImport> {
     let row = |(at, machine): (usize, &OwnMachine)| BoardMachine {
@@ -38,7 +37,7 @@ pub fn review_at(
     let mut orders: Vec<_> = earlier.orders.iter().map(view).collect();
     orders.iter_mut().for_each(plan);
 
-    own::review_for_format(
+    own::review(
         book,
         Shop {
             plant_id: "hall",
@@ -48,13 +47,12 @@ pub fn review_at(
             clock: &clock(),
         },
         mapping,
-        format,
     )
 }
 
 #[track_caller]
 pub fn change(review: Review<OwnImport>) -> OwnChange {
-    let problems: Vec<_> = review.problems.iter().map(|found| found.problem.to_string()).collect();
+    let problems: Vec<_> = review.problems.iter().map(|found| found.to_string()).collect();
     review.content.and_then(|import| import.change).unwrap_or_else(|| panic!("{problems:#?}"))
 }
 
@@ -235,22 +233,17 @@ fn day(rows: &str) -> Workbook {
 fn the_next_export_finishes_what_is_done_or_gone_but_not_what_is_faulty() {
     let (mut first, saved) = imported(&day("A@1,0,,5\nB@1\nC@1\nD@1\nE@1,,D"));
     let bought = OwnLink { booking_id: "b1".to_owned(), ..OwnLink::default() };
-    (first.orders[0].links, first.orders[0].note) = (vec![bought.clone()], "gauge 7".to_owned());
-    let read = review_at(
-        &day("A@1,4\nB@1,10\nD@x\nE@1,,D"),
-        &first,
-        &saved.clone().skipping_errors(true),
-        18,
-        |_| {},
-    );
-    assert_eq!(read.faulty.left_out.iter().map(|it| it.problem.row).collect::<Vec<_>>(), [4, 5]);
+    (first.orders[0].links, first.orders[0].note) = (vec![bought], "gauge 7".to_owned());
+    let read = review(&day("A@1,4\nB@1,10\nD@x\nE@1,,D"), &first, &saved.clone().skipping_errors(true));
+    assert_eq!(read.faulty.left_out.iter().map(|it| it.row).collect::<Vec<_>>(), [4, 5]);
     let next = change(read);
-    assert_eq!((summaries(&next).as_str(), next.finish.join(" ").as_str()), ("A x10 < M:10=4", "B C"));
-    assert_eq!((&next.orders[0].links[0], next.orders[0].note.as_str()), (&bought, "gauge 7"));
+    assert_eq!((summaries(&next).as_str(), next.finish.join(" ").as_str()), ("A x10 M:10=4", "B C"));
+    // The planner's link and note are left to the cluster's merge.
+    assert_eq!((next.orders[0].links.len(), next.orders[0].note.as_str()), (0, ""));
 
     let corrected = book("job,qty,due,machine,run (min),Import problem\nD,10,+9d,M,1,no time");
     assert!(change(review(&corrected, &first, &saved)).finish.is_empty());
-    assert!(review(&day("Z@1"), &first, &saved).problems[0].problem.message.contains("lacks 5 of the 5"));
+    assert!(review(&day("Z@1"), &first, &saved).problems[0].message.english().contains("lacks 5 of the 5"));
 }
 
 #[test]
@@ -275,9 +268,10 @@ fn bad_input_names_its_cell() {
         ("A,10,2027-02-01,,1", "D2", "fill it in"),
     ] {
         let read = review(&day(rows), &OwnChange::default(), &Mapping::default());
-        let mut problems = read.problems.iter().map(|it| &it.problem);
+        let mut problems = read.problems.iter();
         assert!(
-            problems.any(|it| format!("{}{}", it.column, it.row) == place && it.message.contains(text)),
+            problems
+                .any(|it| format!("{}{}", it.column, it.row) == place && it.message.english().contains(text)),
             "{:#?}",
             read.problems
         );

@@ -2,9 +2,8 @@
 
 use crate::mapping::mapping;
 use crate::own::{change, files, imported, imported_with, review};
-use crate::{book, catalogue, clock};
+use crate::{book, catalogue};
 use millpool_proto::v1::{OwnChange, OwnStep};
-use millpool_tables::own::{self, Shop};
 use millpool_tables::write::{Format, Language};
 use millpool_tables::{Mapping, Topic, Workbook, templates};
 
@@ -101,17 +100,6 @@ fn orders_that_were_imported_without_a_layout_keep_their_setups() {
 }
 
 #[test]
-fn a_cluster_on_format_18_gets_no_constraints() {
-    let shop =
-        Shop { plant_id: "hall", machines: &[], orders: &[], catalogue: &catalogue(), clock: &clock() };
-
-    let read = change(own::review_for_format(&export("夹具编号", &["J1"]), shop, &Mapping::default(), 18));
-
-    assert_eq!(each_step(&read, |step| (step.shares_setup, step.needs.len())), [(false, 0)]);
-    assert_eq!(read.resources, []);
-}
-
-#[test]
 fn only_the_constraints_that_are_read_are_sent() {
     let table = export("夹具编号", &["J1"]);
     let (earlier, saved) = imported(&table);
@@ -177,7 +165,7 @@ fn a_bad_cell_is_named() {
         let problems = review(&export(title, &[cell]), &OwnChange::default(), &Mapping::default()).problems;
 
         let is_named =
-            problems.iter().any(|it| it.problem.header == title && it.problem.message.contains(expected));
+            problems.iter().any(|it| it.header == title && it.message.english().contains(expected));
         assert!(is_named, "{problems:?}");
     }
 }

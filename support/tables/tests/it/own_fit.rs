@@ -2,14 +2,14 @@
 
 use crate::mapping::mapping;
 use crate::own::{at, change, imported, review, summaries};
-use crate::{book, catalogue};
+use crate::{book, catalogue, outcome};
 use millpool_proto::v1::{OwnChange, OwnPriority};
 use millpool_tables::{Mapping, Workbook, machines};
 
 /// The titles of the columns with a question or an error.
 fn doubted(file: &Workbook) -> Vec<String> {
     let problems = review(file, &OwnChange::default(), &Mapping::default()).problems;
-    problems.into_iter().map(|it| it.problem.header).filter(|title| !title.is_empty()).collect()
+    problems.into_iter().map(|it| it.header).filter(|title| !title.is_empty()).collect()
 }
 
 fn route_with(title: &str, [saw, turn, pack]: [&str; 3]) -> Workbook {
@@ -101,9 +101,9 @@ fn a_column_that_fits_takes_the_field_from_one_that_does_not() {
 fn a_machine_list_is_checked_too() {
     let file = book("id,class,envelope (mm),rate (CNY/h),materials\nm1,mill,500x500x500,100,TRUE");
     let plant = machines::Plant { id: "hall", machines: &[], offers: &[], catalogue: &catalogue() };
-    let problems = machines::read(&file, plant).expect_err("a question");
+    let problems = outcome(machines::review(&file, plant, &[], &Mapping::default())).expect_err("a question");
 
-    assert!(problems[0].message.contains("may not be the 'material'"), "{problems:?}");
+    assert!(problems[0].message.english().contains("may not be the 'material'"), "{problems:?}");
 }
 
 #[test]

@@ -217,7 +217,9 @@ fn a_machine_that_the_export_renames_is_a_question() {
     let (first, saved) = imported(&file("L1", "L1"));
 
     let asked = review(&file("CNC-7", "CNC-7"), &first, &saved);
-    assert!(asked.problems.iter().any(|it| it.problem.message.contains("'CNC-7' has steps of machine 'L1'")));
+    assert!(
+        asked.problems.iter().any(|it| it.message.english().contains("'CNC-7' has steps of machine 'L1'"))
+    );
     let renamed = change(review(&file("CNC-7", "CNC-7"), &first, &mapping(&asked.mapping_json())));
     assert_eq!((summaries(&renamed).as_str(), renamed.machines.len()), ("A x100 L1:100; B x100 L1:100", 0));
 
@@ -279,8 +281,8 @@ fn an_impossible_count_names_its_row_and_the_other_orders_go_in() {
     let file = with_counts("A@10,L,1,,,300,started\nB@10,L,1,,,0,open");
     let read = review(&file, &OwnChange::default(), &Mapping::default());
 
-    let named = &read.faulty.left_out[0].problem;
-    assert!(named.row == 2 && named.message.contains("300 pieces are done"), "{named}");
+    let named = &read.faulty.left_out[0];
+    assert!(named.row == 2 && named.message.english().contains("300 pieces are done"), "{named}");
     assert_eq!(summaries(&change(read)), "B x100 L:100");
 
     let strict = mapping("rules.orders-with-errors = 'refuse'");

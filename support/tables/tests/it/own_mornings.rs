@@ -2,10 +2,10 @@
 
 use crate::book;
 use crate::mapping::mapping;
-use crate::own::{at, change, imported, review, review_at, summaries};
+use crate::own::{at, change, imported, review, review_planned, summaries};
 use millpool_proto::v1::{
     OwnChange, OwnLink, OwnOrderStatus, OwnOrderView, OwnOutsideProgress, OwnOutsideStatus, OwnOutsideView,
-    OwnProgress, OwnStep, OwnStepView,
+    OwnStep, OwnStepView,
 };
 use millpool_tables::{Mapping, Workbook};
 
@@ -144,17 +144,6 @@ fn dropped_steps_are_finished_and_the_others_keep_their_times() {
     }
 }
 
-#[test]
-fn format_18_gets_none_of_the_new_fields() {
-    let file = export("单件工时(分),工序状态", "A@10,L,2,done\nA@20,M,2,open");
-    let order =
-        change(review_at(&file, &OwnChange::default(), &Mapping::default(), 18, |_| {})).orders.remove(0);
-
-    assert_eq!(order.is_held, None);
-    assert_eq!(order.steps[0].number, "");
-    assert_eq!(order.steps[0].progress, Some(OwnProgress { pieces_done: 100, ..Default::default() }));
-}
-
 /// Eight orders, up to the first occurrence of `end`.
 fn cut_before(end: &str) -> Workbook {
     let rows = ('A'..='H').map(|order| format!("{order}@10,L,2,done\n{order}@20,M{order},25,open\n"));
@@ -174,7 +163,7 @@ fn an_export_that_is_cut_short_is_refused_with_the_suggested_answers() {
         for layout in [saved.clone(), Mapping::default()] {
             let asked = review(&cut_before(end), &first, &layout);
             assert!(
-                asked.problems.iter().any(|it| it.question && it.problem.message.contains(question)),
+                asked.problems.iter().any(|it| it.question && it.message.english().contains(question)),
                 "{end}"
             );
 
@@ -194,8 +183,8 @@ fn orders_that_the_plan_has_complete_vanish_without_a_question() {
     let file = cut_before("B@10");
 
     for read in [
-        review_at(&file, &first, &Mapping::default(), 19, |view| view.is_assumed_done = true),
-        review_at(&file, &first, &saved, 19, |view| view.completes_at_s = at("2027-01-04 10:00")),
+        review_planned(&file, &first, &Mapping::default(), |view| view.is_assumed_done = true),
+        review_planned(&file, &first, &saved, |view| view.completes_at_s = at("2027-01-04 10:00")),
     ] {
         let next = change(read);
         assert_eq!(summaries(&next), "A x100 L:200=100 MA:2500");
@@ -208,7 +197,7 @@ fn a_spreadsheet_leaves_the_orders_that_an_erp_has_synced() {
     let (first, _) = imported(&cut_before("Z"));
 
     for rules in [Mapping::default(), mapping("rules.missing-orders = 'finished'")] {
-        let read = review_at(&cut_before("B@10"), &first, &rules, 19, |view| {
+        let read = review_planned(&cut_before("B@10"), &first, &rules, |view| {
             view.is_assumed_done = true;
             view.is_synced = view.order.as_ref().is_some_and(|order| order.reference != "C");
         });
@@ -232,13 +221,13 @@ fn one_missing_order_is_questioned_if_it_is_far_from_done() {
     ];
 
     for doubt in doubts {
-        let asked = review_at(&file, &first, &saved, 19, doubt);
+        let asked = review_planned(&file, &first, &saved, doubt);
         assert!(
-            asked.problems.iter().any(|it| it.question && it.problem.message.contains("lacks 1 of the 8"))
+            asked.problems.iter().any(|it| it.question && it.message.english().contains("lacks 1 of the 8"))
         );
     }
 
-    let nearly_done = review_at(&file, &first, &saved, 19, |view| view.completes_at_s = at("2027-01-05"));
+    let nearly_done = review_planned(&file, &first, &saved, |view| view.completes_at_s = at("2027-01-05"));
     assert_eq!(change(nearly_done).finish, ["H"]);
 }
 

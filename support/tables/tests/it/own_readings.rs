@@ -2,7 +2,7 @@
 
 use crate::book;
 use crate::mapping::mapping;
-use crate::own::{at, change, files, imported, imported_with, review, review_at, summaries};
+use crate::own::{at, change, files, imported, imported_with, review, summaries};
 use millpool_proto::v1::{OwnChange, OwnOrder, OwnPriority};
 use millpool_tables::{Mapping, Workbook};
 
@@ -163,7 +163,7 @@ fn priorities_keep_their_meaning() {
     let next = export("优先级", "B@10,车,L,2,2\nC@10,车,L,2,3");
     assert_eq!(levels(&change(review(&next, &first, &saved))), [Normal, Low]);
     let invalid = review(&next, &first, &saved.with(&mapping("rules.normal-priority = 'x'")));
-    assert!(invalid.problems[0].problem.message.contains("such as 3~5"));
+    assert!(invalid.problems[0].message.english().contains("such as 3~5"));
     assert_eq!(
         levels(&answered(&export("是否加急", "A@10,车,L,2,1\nB@10,车,L,2,0"), "", "")),
         [High, Normal]
@@ -188,22 +188,7 @@ fn only_real_machines_are_created() {
         );
     }
     let read = review(&export("", "A@10,车,待定,2"), &OwnChange::default(), &Mapping::default());
-    assert!(read.problems[0].problem.message.contains("no machine yet"));
-}
-
-#[test]
-fn on_format_18_a_first_outside_step_counts_from_the_first_import() {
-    for title in ["下单日期", "到料日期"] {
-        let file = export(&format!("{title},外协天数"), "A@5,锻,外协,,2026-11-01,10\nA@10,车,L,2");
-        let (_, saved) = imported(&file);
-        let mut first = change(review_at(&file, &OwnChange::default(), &saved, 18, |_| {}));
-        assert_eq!(first.orders[0].release_s, at("2027-01-14"));
-        first.orders[0].release_s = at("2027-01-11");
-        assert_eq!(
-            change(review_at(&file, &first, &saved, 18, |_| {})).orders[0].release_s,
-            at("2027-01-11")
-        );
-    }
+    assert!(read.problems[0].message.english().contains("no machine yet"));
 }
 
 #[test]

@@ -38,7 +38,7 @@ fn library() -> [LibraryPart; 3] {
 }
 
 fn review(text: &str, parts: &[LibraryPart]) -> Review<Vec<TableOrder>> {
-    orders::review_with_library(&book(text), &catalogue(), &[], parts, &clock(), &Mapping::default())
+    orders::review(&book(text), &catalogue(), &[], parts, &clock(), &Mapping::default())
 }
 
 #[test]

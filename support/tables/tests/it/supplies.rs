@@ -14,7 +14,7 @@ fn review(title: &str, value: &str, is_mapped: bool) -> Review<Vec<TableOrder>> 
     let text = format!(
         "order,qty,material,mass,size,due,process,run (min/piece),{title}\nA,5,steel,6g,9x9x9,2027-02-01,mill,5,{value}\n"
     );
-    orders::review(&book(text), &catalogue(), &[], &clock(), &mapping)
+    orders::review(&book(text), &catalogue(), &[], &[], &clock(), &mapping)
 }
 
 fn line(value: &str) -> TableOrder {
@@ -62,7 +62,7 @@ fn supplied_material_is_not_priced_by_a_default_mass() {
             "order,qty,material,size,due,process,run (min/piece),供料\nA,5,steel,9x9x9,2027-02-01,mill,5,{value}\n"
         );
         assert_eq!(
-            orders::review(&book(text), &catalogue(), &[], &clock(), &mapping).content.is_some(),
+            orders::review(&book(text), &catalogue(), &[], &[], &clock(), &mapping).content.is_some(),
             is_read
         );
     }
@@ -72,8 +72,10 @@ fn supplied_material_is_not_priced_by_a_default_mass() {
 fn a_numbered_line_finds_the_booking_from_a_quotation() {
     let (catalogue, clock) = (catalogue(), clock());
     let text = "order,line,part,qty,material,size,due,process,run (min/piece)\nA,10,P1,12,steel,9x9x9,2027-02-01,mill,5\n";
-    let table =
-        orders::review(&book(text), &catalogue, &[], &clock, &Mapping::default()).content.unwrap().remove(0);
+    let table = orders::review(&book(text), &catalogue, &[], &[], &clock, &Mapping::default())
+        .content
+        .unwrap()
+        .remove(0);
     let mut order = Order { quantity: 10, ..table.order.clone() };
     order.details.as_mut().unwrap().line = "Q20261231-001/1".into();
     let bookings =
@@ -87,7 +89,7 @@ fn handed_over(value: &str) -> Review<Vec<TableOrder>> {
     let text = format!(
         "order,qty,material,mass,size,due,process,run (min/piece),交货方式\nA,5,steel,6g,9x9x9,2027-02-01,mill,5,{value}\n"
     );
-    orders::review(&book(text), &catalogue(), &[], &clock(), &mapping)
+    orders::review(&book(text), &catalogue(), &[], &[], &clock(), &mapping)
 }
 
 #[test]

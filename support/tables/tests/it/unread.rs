@@ -133,7 +133,7 @@ fn faulty_orders_are_left_out_only_on_request() {
     assert_eq!(summary(&read.content.unwrap()), "B x10 mill:10");
     let again = review(&book(read.faulty.workbook(Language::Chinese).unwrap()), &Mapping::default());
     assert_eq!(
-        again.problems.iter().map(|found| (found.problem.row, &*found.problem.column)).collect::<Vec<_>>(),
+        again.problems.iter().map(|found| (found.row, &*found.column)).collect::<Vec<_>>(),
         [(3, "G")]
     );
 }

@@ -9,7 +9,7 @@ use super::steps::Alternative;
 use crate::columns::Field as F;
 use crate::values;
 use crate::words::{is_one_of, yes_or_no};
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::{OwnOrder, OwnOrderView, OwnResource, OwnStep, PauseRule};
 use resources::Resources;
 use setups::Setups;
@@ -72,7 +72,7 @@ fn whole_cycles(rows: &StepRows) -> bool {
 }
 
 /// Reads a pause rule, or a yes or no to the question that the field asks.
-fn forbids_pause(text: &str, field: F) -> Result<bool, String> {
+fn forbids_pause(text: &str, field: F) -> Result<bool, Message> {
     if let Some(is_yes) = yes_or_no(text) {
         return Ok(is_yes == (field == F::WholeCycles));
     }
@@ -82,6 +82,6 @@ fn forbids_pause(text: &str, field: F) -> Result<bool, String> {
 
     match values::pause_rule(text) {
         Ok(rule) => Ok(matches!(rule, PauseRule::Never | PauseRule::BetweenPieces)),
-        Err(_) => Err(msg!("table-expected-yes-or-no", "yes or no").into_sentence()),
+        Err(_) => Err(msg!("table-expected-yes-or-no", "yes or no")),
     }
 }

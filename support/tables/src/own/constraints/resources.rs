@@ -6,7 +6,7 @@ use crate::columns::constraints::RESOURCES;
 use crate::columns::{Field, Field as F};
 use crate::text::fold;
 use crate::values;
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::{OwnNeed, OwnOrder, OwnResource};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -85,7 +85,7 @@ impl Resources {
     }
 }
 
-fn names_in(text: &str) -> Result<Vec<String>, String> {
+fn names_in(text: &str) -> Result<Vec<String>, Message> {
     let items = values::list(&text.replace(['+', '＋'], ","));
     items.iter().filter(|item| !names_nothing(item)).map(|item| cell::name(item, NAME_CHARS_MAX)).collect()
 }

@@ -71,10 +71,6 @@ fn has_setup(step: &OwnStep) -> bool {
 
 fn decide_sharing(row: &Record, open_orders: &[OwnOrderView]) -> bool {
     let mapping = row.findings.mapping;
-    if mapping.cluster_lacks_format_19 {
-        return false;
-    }
-
     let is_new = mapping.recognises_constraints() && !were_imported_separately(open_orders);
     let answer = row.findings.decide(Topic::Rules, SHARED_SETUPS_RULE, || Suggestion {
         value: if is_new { SAME_PART } else { SEPARATE }.to_owned(),
