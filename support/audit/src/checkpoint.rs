@@ -5,14 +5,15 @@
 //!
 //! Each rotation of the key adds a line `retired OLD_KEY SIZE SIGNATURE`, in which the old key signs its successor and the log's size.
 
-use crate::{Error, Hash, verify_consistency};
+use crate::tree::verify_consistency;
+use crate::{Error, Hash};
 use base64::{Engine as _, prelude::BASE64_STANDARD as BASE64};
 use percent_encoding::{AsciiSet, CONTROLS, percent_decode_str, utf8_percent_encode};
 use ring::digest::{SHA256, digest};
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair as _, UnparsedPublicKey};
 
 /// The longest signed checkpoint.
-pub const NOTE_BYTES_MAX: usize = 64 << 10;
+const NOTE_BYTES_MAX: usize = 64 << 10;
 
 /// Characters that a note's key name cannot contain.
 const RESERVED: &AsciiSet = &CONTROLS.add(b' ').add(b'+').add(b'%');

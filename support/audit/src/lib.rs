@@ -8,11 +8,13 @@ mod history;
 mod tests;
 mod tree;
 
-pub use checkpoint::{Checkpoint, Continuity, Fork, NOTE_BYTES_MAX, Signed, Signer};
+use workspace_hack as _;
+
+pub use checkpoint::{Checkpoint, Continuity, Fork, Signed, Signer};
 pub use history::{History, KEPT_MAX, Rejected};
 pub use tree::{
-    Hash, MemoryTree, Nodes, append, hashes, leaf_hash, node_hash, position, prove_consistency,
-    prove_inclusion, root, stored_count, verify_consistency, verify_inclusion,
+    Hash, MemoryTree, Nodes, append, hashes, leaf_hash, position, prove_consistency, prove_inclusion, root,
+    verify_inclusion,
 };
 
 /// A failure to build a proof, or to accept a checkpoint.

@@ -36,8 +36,8 @@ fn check_continuity(
 #[test]
 fn the_root_matches_the_certificate_transparency_test_vector() {
     let tree: MemoryTree = [&b""[..], b"\x00", b"\x10"].into_iter().map(leaf_hash).collect();
-    let hex = root(3, &tree).unwrap().map(|byte| format!("{byte:02x}")).concat();
-    assert_eq!(hex, "aeb6bcfe274b70a14fb067a5e5578264db0fa9b51af5e0ba159158f329e06e77");
+    let hash = root(3, &tree).unwrap();
+    assert_eq!(hex::encode(hash), "aeb6bcfe274b70a14fb067a5e5578264db0fa9b51af5e0ba159158f329e06e77");
 }
 
 #[test]

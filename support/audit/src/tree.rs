@@ -48,19 +48,9 @@ pub fn leaf_hash(record: &[u8]) -> Hash {
     tlog::record_hash(record).0
 }
 
-/// The hash of an interior node.
-pub fn node_hash(left: &Hash, right: &Hash) -> Hash {
-    tlog::node_hash(tlog::Hash(*left), tlog::Hash(*right)).0
-}
-
 /// A node's position in the flat array that [`append`] builds.
 pub fn position(level: u8, index: u64) -> u64 {
     tlog::stored_hash_index(level, index)
-}
-
-/// The length of the flat array for `size` leaves.
-pub fn stored_count(size: u64) -> u64 {
-    tlog::stored_hash_count(size)
 }
 
 /// The hashes to append to the flat array when a tree of `size` leaves gains one.
@@ -89,7 +79,7 @@ pub fn verify_inclusion(index: u64, leaf: &Hash, size: u64, root: &Hash, proof: 
 }
 
 /// Checks a proof from [`prove_consistency`].
-pub fn verify_consistency(old: u64, old_root: &Hash, size: u64, root: &Hash, proof: &[Hash]) -> bool {
+pub(crate) fn verify_consistency(old: u64, old_root: &Hash, size: u64, root: &Hash, proof: &[Hash]) -> bool {
     if old == 0 {
         return *old_root == tlog::EMPTY_HASH.0;
     }

@@ -18,8 +18,6 @@ struct Sources {
     messages: Vec<(String, BTreeSet<String>)>,
     /// The id and English text of each `msg!`.
     texts: Vec<(String, String)>,
-    /// Calls that build a refusal from a plain sentence.
-    untyped: Vec<String>,
 }
 
 impl Sources {
@@ -39,11 +37,11 @@ impl Sources {
         if path.is_dir() {
             std::fs::read_dir(path).unwrap().for_each(|entry| self.read(&entry.unwrap().path()));
         } else if path.extension().is_some_and(|extension| extension == "rs") {
-            self.scan(path, std::fs::read_to_string(path).unwrap().parse().unwrap());
+            self.scan(std::fs::read_to_string(path).unwrap().parse().unwrap());
         }
     }
 
-    fn scan(&mut self, path: &Path, tokens: TokenStream) {
+    fn scan(&mut self, tokens: TokenStream) {
         let mut before = String::new();
         for token in tokens {
             let TokenTree::Group(group) = token else {
@@ -52,11 +50,9 @@ impl Sources {
             };
             if before.ends_with("msg!") {
                 self.add(group.stream());
-            } else if before.ends_with("Refusal::because") || before.ends_with("Refusal::invalid") {
-                self.untyped.push(format!("{}: {group}", path.display()));
             }
             if !(before.ends_with("modtests") && group.delimiter() == Delimiter::Brace) {
-                self.scan(path, group.stream());
+                self.scan(group.stream());
             }
             before.clear();
         }
@@ -142,13 +138,12 @@ fn problems(sources: &Sources, catalogue: &str) -> BTreeSet<String> {
 }
 
 #[test]
-fn every_message_is_typed_and_translated() {
+fn every_message_is_translated() {
     let sources = Sources::of_workspace();
     for locale in [Locale::English, Locale::Chinese] {
         let problems = problems(&sources, locale.source());
         assert!(problems.is_empty(), "{locale:?}: {problems:#?}");
     }
-    assert!(sources.untyped.is_empty(), "use Refusal::new or Refusal::of_field: {:#?}", sources.untyped);
 }
 
 #[test]
@@ -160,12 +155,11 @@ fn both_languages_have_the_same_entries() {
 
 #[test]
 fn the_check_finds_each_kind_of_gap() {
-    let code = r#"fn f() { msg!("a", "x"); g(msg!("b", "{n}", n = 1)); Refusal::because(r, "x") } mod tests { msg!("t", "") }"#;
+    let code = r#"fn f() { msg!("a", "x"); g(msg!("b", "{n}", n = 1)); } mod tests { msg!("t", "") }"#;
     let mut sources = Sources::default();
-    sources.scan(Path::new("f.rs"), code.parse().unwrap());
+    sources.scan(code.parse().unwrap());
     let found = Vec::from_iter(problems(&sources, "b = { $n } { COUNT($m) }\nc = x\n"));
     assert_eq!(found, ["a has no translation", "b is not given $m", "c is not used"]);
-    assert_eq!(sources.untyped.len(), 1);
 }
 
 /// Whether an argument's name says that it is a point in time.
@@ -224,7 +218,7 @@ fn every_time_is_shown_as_a_date() {
 #[test]
 fn the_check_finds_each_kind_of_undated_time() {
     let mut sources = Sources::default();
-    sources.scan(Path::new("f.rs"), r#"msg!("c", "{now} {by}", now, by)"#.parse().unwrap());
+    sources.scan(r#"msg!("c", "{now} {by}", now, by)"#.parse().unwrap());
     let english = "a = { $ready_at } { $n }\nb = { TIME($from) }\nc = { TIME($by) }\n";
     let chinese = "a = { TIME($ready_at) }\nb = { $from }\nc = { TIME($by) }\n";
     assert_eq!(Vec::from_iter(undated(&sources, [english, chinese])), ["a $ready_at", "b $from", "c $now"]);

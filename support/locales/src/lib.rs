@@ -8,7 +8,6 @@ mod locale;
 mod quantities;
 mod translator;
 
-#[doc(hidden)]
 pub use dates::dated;
 pub use locale::Locale;
 pub use translator::Translator;

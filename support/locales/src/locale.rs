@@ -5,7 +5,6 @@ use std::sync::OnceLock;
 
 /// A language with a catalogue.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Locale {
     /// English.
     #[default]

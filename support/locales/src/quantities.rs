@@ -2,6 +2,7 @@
 
 use crate::locale::Locale;
 use jiff::{Timestamp, tz::TimeZone};
+use num_format::ToFormattedString as _;
 
 /// The catalogue functions that take a number.
 pub(crate) const FUNCTIONS: [&str; 9] =
@@ -35,8 +36,10 @@ pub(crate) fn time(value: f64, zone: &TimeZone, format: &str) -> String {
 fn grouped(value: f64, decimals: usize) -> String {
     let text = format!("{value:.decimals$}");
     let (whole, fraction) = text.split_once('.').unwrap_or((&text, ""));
-    let groups: Vec<_> = whole.as_bytes().rchunks(3).rev().map(String::from_utf8_lossy).collect();
-    format!("{}.{}", groups.join(","), fraction.trim_end_matches('0')).trim_end_matches('.').to_owned()
+    let Ok(whole) = whole.parse::<i128>() else { return text };
+
+    let whole = whole.to_formatted_string(&num_format::Locale::en);
+    format!("{whole}.{}", fraction.trim_end_matches('0')).trim_end_matches('.').to_owned()
 }
 
 fn duration(seconds: f64, locale: Locale) -> String {

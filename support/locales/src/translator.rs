@@ -30,7 +30,6 @@ impl Translator {
     }
 
     /// The same with each time's offset from UTC, for readers who cannot know the zone.
-    #[doc(hidden)]
     pub fn with_offsets(locale: Locale, zone: TimeZone) -> Self {
         Self::showing(locale, move |function, value| match function {
             "TIME" => quantities::time(value, &zone, "%Y-%m-%d %H:%M%:z"),
@@ -125,7 +124,6 @@ impl Translator {
                 let items = items.iter().map(|item| self.argument(item)).collect::<Option<Vec<_>>>()?;
                 Some(items.join(&self.translate(&separator)?))
             }
-            _ => None,
         }
     }
 
