@@ -117,8 +117,7 @@ impl Pool {
     }
 
     /// Whether machines, plants and policy themselves are still those of `state`.
-    pub(crate) fn same_registry(&self, state: &State) -> bool {
-        let state = View::of(state);
+    pub(crate) fn same_registry(&self, state: View<'_>) -> bool {
         self.revisions == revisions(state)
             && self.sources.len() == state.stations().len()
             && self
@@ -129,10 +128,10 @@ impl Pool {
     }
 
     /// Whether every machine is as in `state`.
-    pub(crate) fn is_of(&self, state: &State) -> bool {
-        let stations = View::of(state).stations().values();
+    pub(crate) fn is_of(&self, state: View<'_>) -> bool {
+        let stations = state.stations().values();
         self.same_registry(state)
-            && stations.enumerate().all(|(m, station)| self.is_current(View::of(state), m, station))
+            && stations.enumerate().all(|(m, station)| self.is_current(state, m, station))
     }
 
     /// Reloads every machine that differs from `state`.

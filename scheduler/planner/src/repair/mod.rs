@@ -53,8 +53,7 @@ pub fn backlog(state: &State) -> Vec<BookingId> {
 
 /// Whether a hold is planned at an offline plant. Held work is on no dispatch list, so the plant would not learn of its
 /// confirmation.
-pub(crate) fn is_held_offline(state: &State, booking: &Booking) -> bool {
-    let state = View::of(state);
+pub(crate) fn is_held_offline(state: View<'_>, booking: &Booking) -> bool {
     booking.status == Status::Held && booking.steps.iter().any(|step| state.silent_since(step).is_some())
 }
 

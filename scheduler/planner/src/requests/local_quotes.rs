@@ -82,7 +82,7 @@ fn search<T>(
     for _ in 0..TRIES {
         let kept = pool.read().unwrap_or_else(PoisonError::into_inner);
         let view = newest();
-        if let Some(pool) = kept.as_ref().filter(|pool| pool.is_of(&view.state.0)) {
+        if let Some(pool) = kept.as_ref().filter(|pool| pool.is_of(view::View::of(&view.state.0))) {
             let quoted = find(&view.state.0, pool);
             return (view, quoted);
         }
@@ -99,7 +99,7 @@ fn search<T>(
 /// Updates the pool to `state`.
 fn update<'a>(kept: &'a mut Option<Pool>, state: &State) -> &'a Pool {
     // The pool is taken out, so that a panic leaves no half-updated one behind.
-    let pool = match kept.take().filter(|pool| pool.same_registry(state)) {
+    let pool = match kept.take().filter(|pool| pool.same_registry(view::View::of(state))) {
         Some(mut pool) => {
             pool.catch_up(state);
             pool

@@ -61,7 +61,7 @@ impl SpeculativeState {
     /// Replaces the state by the applied one, and keeps the pool if it is still valid.
     pub(crate) fn rebase(mut self, term: u64, state: State) -> Self {
         // Another leader in between may have changed what the pool does not compare.
-        let mut pool = self.pool.take().filter(|p| term == self.term && p.same_registry(&state));
+        let mut pool = self.pool.take().filter(|p| term == self.term && p.same_registry(View::of(&state)));
         if let Some(pool) = &mut pool {
             pool.catch_up(&state);
         }
@@ -118,7 +118,7 @@ impl SpeculativeState {
             command if command.puts_policy() || command.puts_plant() => self.pool = None,
             Command::Fulfil(command) if matches!(**command, Fulfil::PutCompany(_)) => self.pool = None,
             Command::OwnEdit(_)
-                if self.pool.as_ref().is_some_and(|pool| !pool.same_registry(&self.state)) =>
+                if self.pool.as_ref().is_some_and(|pool| !pool.same_registry(View::of(&self.state))) =>
             {
                 self.pool = None
             }
@@ -274,8 +274,11 @@ impl SpeculativeState {
     /// The hold at an offline plant that an entry would confirm, if its caller may confirm it at all.
     pub(crate) fn confirmed_offline(&self, entry: &Entry) -> Option<Arc<Booking>> {
         let Command::Confirm { booking } = &entry.command else { return None };
-        let held =
-            self.state.lots(booking).into_iter().find(|held| repair::is_held_offline(&self.state, held))?;
+        let held = self
+            .state
+            .lots(booking)
+            .into_iter()
+            .find(|held| repair::is_held_offline(View::of(&self.state), held))?;
         let may = self.state.clone().attempt(self.state.revision() + 1, entry).is_ok();
         may.then_some(held)
     }
