@@ -1,7 +1,7 @@
 //! Known bugs that can be injected into a simulation, to prove that the checks find them.
 
 use clap::ValueEnum;
-use millpool_scheduler::consensus::disk::memory::Bug as DiskBug;
+use millpool_scheduler_consensus::disk::memory::Bug as DiskBug;
 
 /// A bug to inject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -57,7 +57,7 @@ impl Bug {
     #[cfg(feature = "injected-bugs")]
     pub fn plant(self) {
         use millpool_alliance::injected::Bug as StateBug;
-        use millpool_scheduler::injected::Bug as NodeBug;
+        use millpool_scheduler_store::injected::Bug as NodeBug;
         let (state, node): (&[StateBug], &[NodeBug]) = match self {
             Bug::SkipFsync | Bug::ForgetVote | Bug::TearBackwards | Bug::CutAtEcho => (&[], &[]),
             Bug::AnswerBeforeCommit => (&[], &[NodeBug::AnsweredBeforeCommit]),
@@ -78,7 +78,7 @@ impl Bug {
             Bug::StaySilent => (&[], &[NodeBug::SilenceForever]),
         };
         millpool_alliance::injected::plant(state);
-        millpool_scheduler::injected::plant(node);
+        millpool_scheduler_store::injected::plant(node);
     }
 
     /// Whether the rules are to find it, so that it stays planted where the log is replayed. A sound state machine would

@@ -67,7 +67,6 @@ struct Buyer {
 /// What the alliance has turned on.
 #[derive(Clone, Copy, PartialEq)]
 struct Features {
-    has_format_18: bool,
     has_preset: bool,
     has_supplies: bool,
 }
@@ -118,8 +117,7 @@ impl Buyer {
             0 => None,
             count => Some(self.mine[self.random.random_range(0..count)].clone()),
         };
-        let calls = if self.world.borrow().has_format_18() { 12 } else { 11 };
-        match (self.random.random_range(0..calls), one_of_mine) {
+        match (self.random.random_range(0..12), one_of_mine) {
             (0..=4, _) | (_, None) => self.book().await,
             (5, Some(booking)) => self.confirm(booking).await,
             (6, Some(booking)) => self.cancel(booking).await,
@@ -262,11 +260,7 @@ impl Buyer {
     /// A node behind this revision could rightly refuse an order for a feature that it lacks.
     fn min_revision_of_quote(&mut self) -> u64 {
         let world = self.world.borrow();
-        let features = Features {
-            has_format_18: world.has_format_18(),
-            has_preset: world.has_preset,
-            has_supplies: world.has_supplies,
-        };
+        let features = Features { has_preset: world.has_preset, has_supplies: world.has_supplies };
 
         if self.features.replace(features) != Some(features) {
             self.features_revision = world.newest_revision();
@@ -316,7 +310,7 @@ impl Buyer {
                 add_supplies(&mut self.random, &mut plain);
             }
         }
-        match self.world.borrow().has_format_18() && self.random.random_bool(0.25) {
+        match self.random.random_bool(0.25) {
             true => urgent(&mut self.random, plain, scale),
             false => plain,
         }

@@ -11,19 +11,19 @@ use crate::plant::PLANTS;
 use crate::run::Summary;
 use crate::shown::{all_shown, is_as_it_was, is_same_change, without_read_facts};
 use crate::world::{Plant, World, clock};
+use millpool_agent_core::dispatch::Dispatch;
+use millpool_agent_core::environment::Environment;
+use millpool_agent_core::outbox::log::Log;
 use millpool_alliance::arrange::Change;
 use millpool_alliance::command::{Event, Happening, Request};
 use millpool_alliance::fulfilment::{Action, Fulfil};
 use millpool_alliance::{
     BookingId, Command, Entry, Format, Outcome, PlantId, Refusal, Reply, SessionId, State, Status, invariants,
 };
-use millpool_node_agent::dispatch::Dispatch;
-use millpool_node_agent::ground::Ground;
-use millpool_node_agent::outbox::log::Log;
 use millpool_proto::log::v1 as log;
 use millpool_proto::v1;
-use millpool_scheduler::consensus::disk::memory::Purged;
-use millpool_scheduler::wire::{self, Mapped};
+use millpool_scheduler_consensus::disk::memory::Purged;
+use millpool_scheduler_store::wire::{self, Mapped};
 use prost::Message as _;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::PoisonError;
@@ -65,10 +65,9 @@ impl Ending {
                 return Err(NotEnded::Yet(format!("node {node} is at {} of {last:?}", its.revision)));
             }
         }
-        let understood = members.iter().map(|id| world.nodes[*id as usize - 1].reads).min();
-        if understood != Some(view.state.0.format()) {
-            let format = view.state.0.format();
-            return Err(NotEnded::Yet(format!("the format is {format}, and all understand {understood:?}")));
+        let format = view.state.0.format();
+        if format != Format::NEWEST {
+            return Err(NotEnded::Yet(format!("the format is still {format}")));
         }
         for who in (0..WATCHERS).map(watcher) {
             let until = world.history.watched.iter().filter(|w| w.who == who).map(|w| w.until).max();
@@ -104,7 +103,7 @@ impl Ending {
 fn has_come_through(plant: &Plant, id: &str, state: &State) -> Result<(), String> {
     let Some(outbox) = &plant.outbox else { return Err(format!("the agent of {id} does not run")) };
     let dispatch =
-        Dispatch::open(&plant.data_dir, id, &Ground::Machine).map_err(|error| error.to_string())?;
+        Dispatch::open(&plant.data_dir, id, &Environment::Machine).map_err(|error| error.to_string())?;
     let (outbox, kept, plant) = (outbox.borrow(), dispatch.watch().borrow().clone(), PlantId::trusted(id));
     if outbox.acked_seq < outbox.last_seq {
         return Err(format!("{id} has reported {}, not {}", outbox.acked_seq, outbox.last_seq));
@@ -161,11 +160,13 @@ fn log_of(
         }
     }
     let mut log = BTreeMap::new();
+    let mut is_raised = false;
     for index in 0..=revision {
         let Some(Purged { bytes, .. }) = found.get(&index) else {
             return Err(format!("entry {index} of {revision} is on no disk"));
         };
         let entry = log::Entry::decode(bytes.clone()).map_err(|e| format!("entry {index}: {e}"))?;
+        let term = entry.log_id.as_ref().map_or(0, |id| id.term);
         let command = match entry.payload {
             Some(log::entry::Payload::Command(command)) => {
                 let command = wire::command::decode(&command, Format::NEWEST);
@@ -173,9 +174,32 @@ fn log_of(
             }
             _ => None,
         };
+
+        if let Some(Entry { command, .. }) = &command {
+            is_raised |= matches!(command, Command::RaiseFormat { to } if *to == Format::NEWEST);
+            let is_of_upgraded_leader = world.upgrading_terms.get(&term).is_some_and(|after| index > *after);
+            if is_of_upgraded_leader && !is_raised && !is_fact(command) {
+                return Err(format!(
+                    "an upgraded leader has logged entry {index} before the raise: {command:?}"
+                ));
+            }
+        }
         log.insert(index, command);
     }
     Ok(log)
+}
+
+/// Whether a command only records what has happened, so that an upgraded leader may log it in the previous format.
+fn is_fact(command: &Command) -> bool {
+    match command {
+        Command::Tick
+        | Command::NoteSilence { .. }
+        | Command::AttachAgent { .. }
+        | Command::Report { .. }
+        | Command::ReportManually { .. } => true,
+        Command::Fulfil(fulfil) => matches!(**fulfil, Fulfil::Report(_)),
+        _ => false,
+    }
 }
 
 /// All checks.
@@ -276,11 +300,6 @@ impl Replayed {
         let before = self.state.clone();
         let outcome = self.state.apply(revision, entry);
         let mut broken = invariants::violations(&self.state);
-        if self.state.format() < Format::V19 {
-            // The frozen rules of format 18 have this fault. The entry that raises the format must repair it.
-            broken.retain(|rule| !rule.starts_with("own steps overlap"));
-        }
-
         broken.extend(self.auditor.follow(&self.state, &outcome.changes).err());
         broken.extend(crate::prices::faults(&before, entry, &outcome, &self.state));
         if outcome.result.is_ok() && outcome.revision == revision {
@@ -302,7 +321,7 @@ impl Replayed {
             if let Some(before) = self.first.insert(key, revision) {
                 wrong.push(format!("request {} was done at {before} and at {revision}", request.id));
             }
-            let booked = match entry.command.without_overtime() {
+            let booked = match entry.command.base() {
                 // Nothing is done under its id any more.
                 Command::Tick => None,
                 Command::Book { order, .. } | Command::Arrange { change: Change::Book { order, .. }, .. } => {
@@ -312,8 +331,8 @@ impl Replayed {
             };
             self.done.insert(request.id.clone(), booked);
         }
-        if let (Some((plant, outbox, events)), Reply::Applied(applied, _)) =
-            (entry.command.agent_report(), reply)
+        if let (Command::Report { plant, outbox, events, .. }, Reply::Applied(applied, _)) =
+            (&entry.command, reply)
         {
             let known = self.reported.entry((plant.to_string(), outbox.clone())).or_default();
             let last = known.last().map_or(0, |event| event.seq);
@@ -357,7 +376,7 @@ impl Replayed {
         outcome: &Outcome,
         wrong: &mut Vec<String>,
     ) {
-        let amended = match entry.command.without_overtime() {
+        let amended = match entry.command.base() {
             Command::Arrange { change: Change::Amend { booking, .. }, .. } => Some(*booking),
             _ => None,
         };

@@ -7,9 +7,9 @@
 use crate::world::Shared;
 use http_body_util::{BodyExt as _, Full};
 use millpool_proto::v1::{PeerAppendResponse, peer_append_response};
-use millpool_scheduler::consensus::Handle;
-use millpool_scheduler::consensus::disk::{LogDisk, Write};
-use millpool_scheduler::replica::Replica;
+use millpool_scheduler_consensus::Handle;
+use millpool_scheduler_consensus::disk::{LogDisk, Write};
+use millpool_scheduler_store::replica::Replica;
 use prost::Message as _;
 use prost::bytes::Bytes;
 use rand::rngs::StdRng;

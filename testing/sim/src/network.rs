@@ -6,7 +6,7 @@ use crate::frames::{Frames, PACKET_BYTES};
 use crate::link;
 use futures::stream::{self, Stream};
 use hyper_util::rt::TokioIo;
-use millpool_scheduler::consensus::limits;
+use millpool_scheduler_consensus::limits;
 use prost::bytes::Bytes;
 use std::collections::VecDeque;
 use std::io;

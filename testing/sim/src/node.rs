@@ -4,11 +4,11 @@ use crate::network::{self, PEER_PORT, PUBLIC_PORT};
 use crate::world::{Shared, clock, name};
 use crate::{echo, quotes};
 use millpool_alliance::Format;
-use millpool_scheduler::api::Access;
-use millpool_scheduler::config::FirstMember;
-use millpool_scheduler::consensus::{Offload, Options, StopReason, Transport};
-use millpool_scheduler::planner::Schedule;
-use millpool_scheduler::serve::{self, Environment};
+use millpool_scheduler_consensus::{Offload, Options, StopReason, Transport};
+use millpool_scheduler_planner::Schedule;
+use millpool_scheduler_server::config::FirstMember;
+use millpool_scheduler_server::serve::{self, Environment};
+use millpool_scheduler_service::api::Access;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -31,9 +31,8 @@ pub struct Setting {
     pub log_keep: u64,
     /// Tries of an optimisation; none without.
     pub tries: u64,
-    /// The first nodes begin with an older version, which reads up to this format, and are upgraded when they come back from a
-    /// crash.
-    pub begins_in: Option<Format>,
+    /// The first nodes begin as the previous release, which reads only its own format. A node is upgraded when it restarts.
+    pub is_upgraded: bool,
     /// The seed of what they hear twice, if they do.
     pub echoes: Option<u64>,
     /// Whether [`Bug::CutAtEcho`](crate::bug::Bug::CutAtEcho) is planted.
@@ -58,13 +57,13 @@ pub async fn run(world: Shared, index: usize, setting: Setting) -> turmoil::Resu
         node.starts += 1;
         node.stopped = None;
         node.quotes = Err(format!("{} has not been asked for a quote", name(index)));
-        let older = setting.begins_in.filter(|_| node.starts == 1 && index < first);
-        node.reads = older.unwrap_or(Format::NEWEST);
+        let is_older = setting.is_upgraded && node.starts == 1 && index < first;
+        node.reads = if is_older { Format::PREVIOUS } else { Format::NEWEST };
         (node.disk.clone(), first, scale, node.starts)
     };
     let reads = world.borrow().nodes[index].reads;
     let store_id = (index as u64 + 1) << 32 | starts;
-    let ground = Environment {
+    let environment = Environment {
         options: Options {
             snapshot_every_entries: setting.snapshot_every,
             log_keep_entries: setting.log_keep,
@@ -84,7 +83,7 @@ pub async fn run(world: Shared, index: usize, setting: Setting) -> turmoil::Resu
         silent_after: Duration::from_millis(500),
         reads,
     };
-    let core = match serve::assemble(ground, Access { insecure_dev: true }).await {
+    let core = match serve::assemble(environment, Access { insecure_dev: true }).await {
         Ok(core) => core,
         Err(failed) => {
             let mut world = world.borrow_mut();

@@ -143,7 +143,7 @@ impl Operator {
         self.administer(&id).await.map(|what| format!("{id} is lent, and {what}"))
     }
 
-    /// One of the registry commands of format 16, which older formats refuse.
+    /// One of the rarer changes to the registry.
     async fn administer(&mut self, machine: &str) -> Result<&'static str, ClientError> {
         let (client, request_id, began) = (&self.client, self.client.fresh_request_id(), turmoil::elapsed());
         let id = request_id.clone();
@@ -221,9 +221,7 @@ impl Operator {
             late_credit_bp_per_day: 300,
             ..Default::default()
         };
-        let has_ledger = self.client.get_status(v1::GetStatusRequest {}).await?.format
-            >= millpool_alliance::Format::V16.number();
-        let commercial = has_ledger.then(|| v1::CommercialRules { terms: Some(terms), ..Default::default() });
+        let commercial = Some(v1::CommercialRules { terms: Some(terms), ..Default::default() });
         let policy = Some(v1::Policy { history_keep_s, commercial, ..known });
         let request = v1::PutPolicyRequest { request_id: request_id.clone(), policy, expected_revision };
         let began = turmoil::elapsed();

@@ -4,12 +4,13 @@ use crate::network;
 use crate::node::member;
 use crate::operator::machines_of;
 use crate::world::{Shared, clock};
-use millpool_node_agent::adapter::simulated;
-use millpool_node_agent::agent::{Adapter, Agent, Machine, Options};
-use millpool_node_agent::clock::Clock;
-use millpool_node_agent::ground::Ground;
-use millpool_node_agent::outbox::BYTES_MAX_DEFAULT;
-use millpool_node_agent::session::{Timing, Token};
+use millpool_agent_core::clock::Clock;
+use millpool_agent_core::environment::Environment;
+use millpool_agent_core::outbox::BYTES_MAX_DEFAULT;
+use millpool_agent_runtime::agent::{Agent, Options};
+use millpool_agent_runtime::protocols::{Adapter, Machine};
+use millpool_agent_runtime::session::{Timing, Token};
+use millpool_agent_simulator as simulated;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
@@ -32,7 +33,7 @@ pub async fn run(world: Shared, plant: usize, seed: u64) -> turmoil::Result {
     let plant_id = PLANTS[plant].to_owned();
     let machine = |id: String| Machine {
         id,
-        adapter: Adapter::Simulated(simulated::Options {
+        adapter: Adapter::Simulated(Box::new(simulated::Options {
             seed,
             progress_s: 300,
             mtbf_h: MTBF_H,
@@ -40,7 +41,7 @@ pub async fn run(world: Shared, plant: usize, seed: u64) -> turmoil::Result {
             overrun_permille: OVERRUN_PERMILLE,
             scrap_permille: SCRAP_PERMILLE,
             ..simulated::Options::default()
-        }),
+        })),
         remote: None,
     };
     let (data_dir, nodes, scale) = {
@@ -71,7 +72,7 @@ pub async fn run(world: Shared, plant: usize, seed: u64) -> turmoil::Result {
     let dial = Arc::new(|endpoint| Box::pin(network::connect(endpoint)) as _);
     let epoch_ms = clock::EPOCH_MS;
     let clock = Clock::new(epoch_ms, epoch_ms, scale as f64).read_by(clock::of_plant(plant));
-    let agent = Agent::open(options, clock, Ground::Simulation { seed, dial })?;
+    let agent = Agent::open(options, clock, Environment::Simulation { seed, dial })?;
     world.borrow_mut().plants[plant].outbox = Some(agent.outbox().status());
     Ok(agent.run(CancellationToken::new()).await?)
 }

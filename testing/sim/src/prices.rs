@@ -4,7 +4,7 @@ use millpool_alliance::agreement::LineKind;
 use millpool_alliance::lots::Whole;
 use millpool_alliance::registry::Role;
 use millpool_alliance::{Booking, Command, Entry, Outcome, State};
-use millpool_scheduler::wire;
+use millpool_scheduler_store::wire;
 
 /// The rules that an entry has broken.
 pub fn faults(before: &State, entry: &Entry, outcome: &Outcome, state: &State) -> Vec<String> {

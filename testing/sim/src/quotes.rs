@@ -3,11 +3,11 @@
 
 use crate::buyer;
 use crate::world::Shared;
-use millpool_scheduler::api::{Core, operator};
-use millpool_scheduler::planner::Failure;
-use millpool_scheduler::planner::pool::Pool;
-use millpool_scheduler::planner::quote::{self, Quoted};
-use millpool_scheduler::wire::booking::read_order;
+use millpool_scheduler_planner::pool::Pool;
+use millpool_scheduler_planner::quote::Candidate;
+use millpool_scheduler_planner::{Failure, Offers, quote};
+use millpool_scheduler_service::api::{Core, operator};
+use millpool_scheduler_store::wire::booking::read_order;
 use rand::SeedableRng as _;
 use rand::rngs::StdRng;
 use std::time::Duration;
@@ -40,7 +40,7 @@ async fn are_true(core: &Core, random: &mut StdRng, scale: i64) -> Result<(), St
         let told = core.planner.quote(operator(), order.clone()).await;
         let state = core.consensus.state().state.0.as_of(now);
         let quoted_at = now + core.clock.stretch_s(BOOKING_TIME);
-        let rebuilt = quote::quoted(&state, &Pool::build(&state, state.now()), &order, quoted_at);
+        let rebuilt = quote::offers(&state, &Pool::build(&state, state.now()), &order, quoted_at);
         let (told, rebuilt) = (shown(told), shown(rebuilt.map_err(Failure::Refused)));
         if told != rebuilt {
             return Err(format!("the leader quotes {told}, and its state gives {rebuilt}"));
@@ -49,10 +49,13 @@ async fn are_true(core: &Core, random: &mut StdRng, scale: i64) -> Result<(), St
     Ok(())
 }
 
-fn shown(quoted: Result<Quoted, Failure>) -> String {
+fn shown(quoted: Result<Offers, Failure>) -> String {
     match quoted {
-        Ok(Quoted { options, .. }) => {
-            let shown = options.iter().map(|(option, by)| (&option.seats, &option.ends, option.price, by));
+        Ok(Offers { options, .. }) => {
+            let shown = options.iter().map(|option| {
+                let Candidate { seats, ends, price, .. } = &option.candidate;
+                (seats, ends, price, option.promised_by)
+            });
             format!("{:?}", shown.collect::<Vec<_>>())
         }
         Err(Failure::Refused(refusal)) => refusal.reason.code().to_owned(),

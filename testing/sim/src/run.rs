@@ -9,8 +9,7 @@ use crate::plant::{self, PLANTS};
 use crate::storm::{self, Storm};
 use crate::world::{Cast, Shared, World, clock, name};
 use crate::{buyer, link, operator, own, purchaser, staff};
-use millpool_alliance::Format;
-use millpool_scheduler::consensus::seed_this_thread;
+use millpool_scheduler_consensus::seed_this_thread;
 use rand::rngs::StdRng;
 use rand::{RngExt as _, SeedableRng as _};
 use std::cell::RefCell;
@@ -84,11 +83,7 @@ pub fn run(seed: u64, bug: Option<Bug>, tells: bool) -> Result<Summary, (Vec<Str
         snapshot_every: if random.random_bool(0.5) { 40 } else { 10_000 },
         log_keep: random.random_range(0..30),
         tries: if random.random_bool(0.7) { 60 } else { 0 },
-        begins_in: seed.is_multiple_of(2).then_some(if seed.is_multiple_of(8) {
-            Format::OLDEST
-        } else {
-            Format::PREVIOUS
-        }),
+        is_upgraded: matches!(seed % 8, 0 | 2 | 4),
         echoes: (!seed.is_multiple_of(3)).then_some(seed),
         cuts_at_echo: bug == Some(Bug::CutAtEcho),
     };

@@ -3,7 +3,7 @@
 use millpool_alliance::lots::Whole;
 use millpool_alliance::{Booking, State};
 use millpool_proto::v1;
-use millpool_scheduler::wire;
+use millpool_scheduler_store::wire;
 use std::sync::Arc;
 
 /// The bookings of these lots, which are sorted by id.
@@ -34,7 +34,7 @@ pub fn without_read_facts(
     // The reader's clock can only add lateness.
     let mut legs = state.traveller(whole.first.id).into_iter().flat_map(|t| &t.transfers);
     let awaits_delivery =
-        whole.first.order.supplies().delivery && legs.any(|leg| leg.to.is_buyer() && leg.sent_at == 0);
+        whole.first.order.supplies.delivery && legs.any(|leg| leg.to.is_buyer() && leg.sent_at == 0);
     let can_be_late = awaits_delivery || lots.iter().any(|lot| lot.is_open());
     if read.late_s < planned.late_s || read.late_s > 0 && !can_be_late {
         return Err(format!("it was {} s late by the plan, not {} s", planned.late_s, read.late_s));

@@ -37,7 +37,7 @@ pub async fn run(world: Shared, seed: u64) -> turmoil::Result {
         tokio::time::sleep(Duration::from_millis(20)).await;
         if world.borrow().has_preset {
             staff.advance_booking().await;
-        } else if world.borrow().founded && world.borrow().has_format_18() {
+        } else if world.borrow().founded {
             staff.set_up().await;
         }
     }

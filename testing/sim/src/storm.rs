@@ -4,6 +4,7 @@ use crate::buyer::{self, WATCHERS, watcher};
 use crate::node::{NO_SPACE, TORN};
 use crate::plant::PLANTS;
 use crate::world::{Shared, clock, name};
+use millpool_alliance::Format;
 use rand::rngs::StdRng;
 use rand::{RngExt as _, SeedableRng as _};
 use std::time::Duration;
@@ -14,6 +15,8 @@ const PAUSE_MAX_MS: u64 = 3000;
 /// How long a fault lasts, at most; and in a long storm, longer than anybody waits for anything.
 const LASTS_MAX_MS: u64 = 4000;
 const LASTS_LONG_MS: u64 = 20_000;
+/// Pause before the next node is upgraded, at most, while the leader takes only reports.
+const UPGRADE_PAUSE_MAX_MS: u64 = 1500;
 /// Furthest that a clock jumps.
 const JUMP_MAX_S: i64 = 600;
 /// Slowest that a message travels on a slow line.
@@ -109,6 +112,8 @@ pub struct Storm {
     /// How long a fault lasts, at most.
     lasts_max_ms: u64,
     going_on: Vec<(Duration, Fault)>,
+    /// When the next node is upgraded.
+    next_upgrade: Option<Duration>,
     /// When nodes that are down come back.
     back: Vec<Option<Duration>>,
     /// When plants' agents that are down come back.
@@ -123,7 +128,16 @@ impl Storm {
         (0..nodes).for_each(|index| pace(&world, index, random.random(), WRITE_MAX_US));
         let (back, back_plants) = (vec![None; nodes], vec![None; plants]);
         let (next, lasts_max_ms) = (Duration::ZERO, if is_long { LASTS_LONG_MS } else { LASTS_MAX_MS });
-        Storm { world, random, next, lasts_max_ms, going_on: Vec::new(), back, back_plants }
+        Storm {
+            world,
+            random,
+            next,
+            lasts_max_ms,
+            going_on: Vec::new(),
+            next_upgrade: None,
+            back,
+            back_plants,
+        }
     }
 
     /// What is due at this moment: faults end, nodes come back, and, if it still storms, something breaks.
@@ -133,6 +147,7 @@ impl Storm {
             let (_, fault) = self.going_on.remove(at);
             self.end(sim, fault);
         }
+        self.upgrade_nodes(sim, storms);
         for index in 0..self.back.len() {
             let stopped = self.world.borrow().nodes[index].stopped.is_some();
             if stopped && self.back[index].is_none() {
@@ -158,6 +173,29 @@ impl Storm {
             self.begin(sim, fault);
             let until = now + self.a_while();
             self.going_on.push((until, fault));
+        }
+    }
+
+    /// Restarts nodes of the previous release: one at a time once an upgraded node leads, and all when the storm is over.
+    fn upgrade_nodes(&mut self, sim: &mut Sim<'_>, storms: bool) {
+        let now = sim.elapsed();
+        let is_held_back = self.world.borrow_mut().note_upgrading_leader();
+        if is_held_back && self.next_upgrade.is_none() {
+            let pause_ms = self.random.random_range(0..UPGRADE_PAUSE_MAX_MS);
+            self.next_upgrade = Some(now + Duration::from_millis(pause_ms));
+        }
+
+        let is_due = self.next_upgrade.take_if(|at| *at <= now).is_some();
+        let count = if storms { usize::from(is_due) } else { usize::MAX };
+        let is_older = |index: &usize| {
+            self.back[*index].is_none() && self.world.borrow().nodes[*index].reads < Format::NEWEST
+        };
+        let older: Vec<usize> = (0..self.back.len()).filter(is_older).take(count).collect();
+
+        for index in older {
+            self.tell(now, format!("{} is upgraded", name(index)));
+            self.crash(sim, index);
+            self.back[index] = Some(now);
         }
     }
 

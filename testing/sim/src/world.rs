@@ -4,12 +4,13 @@
 use crate::echo::Heard;
 use crate::history::{Answer, Call, History, Operation};
 use crate::plant::PLANTS;
+use millpool_agent_core::outbox;
 use millpool_alliance::Format;
-use millpool_node_agent::outbox;
-use millpool_scheduler::consensus::Handle;
-use millpool_scheduler::consensus::disk::memory::{Archive, Bug as DiskBug, MemoryDisk};
-use millpool_scheduler::replica::Replica;
+use millpool_scheduler_consensus::Handle;
+use millpool_scheduler_consensus::disk::memory::{Archive, Bug as DiskBug, MemoryDisk};
+use millpool_scheduler_store::replica::Replica;
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::Duration;
@@ -88,6 +89,9 @@ pub struct World {
     pub has_preset: bool,
     /// Every plant has a price list.
     pub has_supplies: bool,
+    /// The terms in which an upgraded node led in the previous format, each with an index after which all entries are that
+    /// node's. A node that restarts may lead on in the term of its older release.
+    pub upgrading_terms: BTreeMap<u64, u64>,
     /// The faults are over.
     pub healed: bool,
     /// After that, every client has been served again.
@@ -109,7 +113,7 @@ impl World {
         let archive = Archive::default();
         let node = |_| {
             let disk = MemoryDisk::archiving(archive.clone());
-            bug.iter().for_each(|bug| disk.plant(*bug));
+            bug.iter().for_each(|bug| disk.inject(*bug));
             Node {
                 disk,
                 heard: Heard::default(),
@@ -135,6 +139,7 @@ impl World {
             founded: false,
             has_preset: false,
             has_supplies: false,
+            upgrading_terms: BTreeMap::new(),
             healed: false,
             served: false,
             wrong: Vec::new(),
@@ -176,16 +181,25 @@ impl World {
         bookings.map(|booking| booking.revision).max().unwrap_or(0)
     }
 
-    /// Whether the cluster has reached the format that the clients' newest requests need.
-    pub fn has_format_18(&self) -> bool {
-        let mut running = self.nodes.iter().filter_map(|node| node.handle.as_ref());
-        running.any(|handle| handle.look(|view| view.state.0.format()) >= Format::V18)
+    /// Whether an upgraded node leads while the format is still the previous one. Notes where its entries begin.
+    pub fn note_upgrading_leader(&mut self) -> bool {
+        let leader = self.leader().map(|index| &self.nodes[index]);
+        let upgraded = leader.filter(|node| node.reads == Format::NEWEST);
+        let Some(handle) = upgraded.and_then(|node| node.handle.as_ref()) else { return false };
+        if handle.with_view(|view| view.state.0.format()) == Format::NEWEST {
+            return false;
+        }
+
+        self.upgrading_terms
+            .entry(handle.leadership().term)
+            .or_insert_with(|| handle.status().last_log_index);
+        true
     }
 
     /// The newest revision that a running node has applied, or that a client has been told.
     pub fn newest_revision(&self) -> u64 {
         let running = self.nodes.iter().filter_map(|node| node.handle.as_ref());
-        let applied = running.map(|handle| handle.look(|view| view.revision));
+        let applied = running.map(|handle| handle.with_view(|view| view.revision));
         let answered = self.history.operations.iter().filter_map(|operation| operation.revision());
         applied.chain(answered).max().unwrap_or(0)
     }
@@ -209,7 +223,7 @@ pub mod clock {
     //! Each host's clock: the simulation's, and how far it is off.
 
     use super::{NODES_MAX, PLANTS};
-    use millpool_scheduler::clock::Clock;
+    use millpool_scheduler_store::clock::Clock;
     use std::cell::Cell;
     use std::time::Duration;
 

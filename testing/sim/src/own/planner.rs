@@ -33,7 +33,7 @@ pub async fn run(world: Shared, plant: usize, seed: u64) -> turmoil::Result {
     let mut planner = Planner { world: world.clone(), plant, client, random };
     while !world.borrow().healed {
         let mut pause_ms = 20;
-        if world.borrow().founded && world.borrow().has_format_18() {
+        if world.borrow().founded {
             planner.act().await;
             pause_ms += planner.random.random_range(0..PAUSE_MAX_MS);
         }
@@ -124,7 +124,7 @@ impl Planner {
         }
     }
 
-    /// Adds an order with the constraints of format 19. An older format refuses it.
+    /// Adds an order with a fixture, shared setups and split steps.
     fn constrained(&mut self, mut order: v1::OwnOrder) -> v1::OwnChange {
         let name = marker(MEMBERS[self.plant]);
         for step in &mut order.steps {
@@ -141,7 +141,7 @@ impl Planner {
         v1::OwnChange { orders: vec![order], resources: vec![fixture], ..Default::default() }
     }
 
-    /// A hold, an interruption or an export. An older format refuses it.
+    /// A hold, an interruption or an export.
     fn remedy(&mut self, known: &v1::OwnOrderView) -> Option<v1::OwnChange> {
         let mut order = known.order.clone()?;
         let step = known.steps.iter().position(|step| step.status() != OwnStepStatus::Done)?;

@@ -4,8 +4,7 @@ use crate::history::OwnChange;
 use millpool_alliance::own::{Stage, Task};
 use millpool_alliance::sample::operator;
 use millpool_alliance::{
-    BookingId, Command, DisturbanceKind, Entry, Format, MachineId, MemberId, Move, PlanKind, State, Status,
-    Window,
+    BookingId, Command, DisturbanceKind, Entry, MachineId, MemberId, Move, PlanKind, State, Status, Window,
 };
 use std::collections::BTreeMap;
 
@@ -121,13 +120,6 @@ impl Plan {
         }
     }
 
-    /// The frozen rules of format 18 send no alert after the leader's replan. The entry that raises the format must send it.
-    fn skip_earlier_lateness(&mut self, before: &Plan) {
-        for (key, order) in &mut self.orders {
-            order.is_known_late |= before.orders.get(key).is_some_and(|old| old.end == order.end);
-        }
-    }
-
     fn is_lent(&self, (machine, place): &(MachineId, Window)) -> bool {
         let covers = |at: i64| {
             self.lent.iter().any(|(id, lent)| (lent.start..lent.end).contains(&at) && id == machine)
@@ -142,25 +134,22 @@ impl Counts {
         if after.own_plans().is_empty() {
             return Vec::new();
         }
-        let cause = match (command.without_overtime(), command.own_edit()) {
-            _ if command.plan_change().is_some_and(|change| change.times_queues) => Cause::Queues,
-            (_, Some(edit)) => {
+        let cause = match (command, command.base()) {
+            (Command::ChangePlan(change), _) if change.times_queues => Cause::Queues,
+            (Command::OwnEdit(edit), _) => {
                 Cause::Member { member: edit.member.as_str(), takes_back: !edit.taken_back.is_empty() }
             }
-            (Command::CommitPlan { kind: PlanKind::Repair, moves, .. }, _) => {
+            (_, Command::CommitPlan { kind: PlanKind::Repair, moves, .. }) => {
                 moves.iter().find_map(|m| rescued_from(before, m, after)).map_or(Cause::Pool, Cause::Rescue)
             }
-            (Command::Book { .. } | Command::Arrange { .. } | Command::CommitPlan { .. }, _) => Cause::Pool,
+            (_, Command::Book { .. } | Command::Arrange { .. } | Command::CommitPlan { .. }) => Cause::Pool,
             _ => Cause::Fact,
         };
-        let has_waits = command.own_edit().is_some_and(|edit| !edit.waits.is_empty());
+        let has_waits = matches!(command, Command::OwnEdit(edit) if !edit.waits.is_empty());
 
         let mut old = Plan::of(before);
-        let mut new = Plan { has_waits, ..Plan::of(after) };
+        let new = Plan { has_waits, ..Plan::of(after) };
         old.expire_overtime(before, after);
-        if after.format() < Format::V19 {
-            new.skip_earlier_lateness(&old);
-        }
 
         self.judge(&old, cause, &new)
     }
@@ -241,7 +230,11 @@ fn pushed_too_far(old: &Order, new: &Order, frozen_until: i64) -> Option<&'stati
 
 /// Whether the entry at an acknowledged change's revision did what was asked, and took no time back without consent.
 pub fn is_as_acknowledged(asked: &OwnChange, command: Option<&Command>, state: &State) -> bool {
-    let (edit, own) = (command.and_then(Command::own_edit), state.own_plan(&MemberId::trusted(asked.member)));
+    let edit = match command {
+        Some(Command::OwnEdit(edit)) => Some(edit),
+        _ => None,
+    };
+    let own = state.own_plan(&MemberId::trusted(asked.member));
     let Some((edit, own)) = edit.zip(own) else { return false };
     (asked.take_back || edit.taken_back.is_empty())
         && asked
@@ -323,7 +316,7 @@ mod tests {
     fn an_acknowledged_order_must_be_stored() {
         let state = Alliance::mills(&["mill"]).state;
         let edit = state.own_edit(&MemberId::trusted("ya"), Default::default()).unwrap();
-        let (state, command) = (state.with_own_edit(&edit).unwrap(), Command::of_own_edit(edit));
+        let (state, command) = (state.with_own_edit(&edit).unwrap(), Command::OwnEdit(edit.into()));
         let mut asked = OwnChange { member: "ya", revision: 1, change: Default::default(), take_back: false };
         assert!(is_as_acknowledged(&asked, Some(&command), &state));
         assert!(!is_as_acknowledged(&asked, Some(&Command::Tick), &state));
