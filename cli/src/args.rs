@@ -3,7 +3,7 @@
 use crate::commands::export::Lang;
 use crate::commands::{
     amend, backup, billing, block, booking, calendar, catalogue, drawings, explain, export, fulfilment,
-    import, kpi, machines, members, offers, operate, people, plan, quote, remote, status, watch,
+    import, kpi, machines, members, offers, operate, people, plan, quote, remote, watch,
 };
 use crate::connection::ConnectionArgs;
 use clap::{Parser, Subcommand, ValueEnum};
@@ -46,7 +46,7 @@ Exit codes:
 A write interrupted by Ctrl-C prints the same advice and exits by the signal (shell status 130).
 An interrupted 'nodes' command prints nothing and may still complete; check 'millpool status'."
 )]
-pub struct Cli {
+pub(crate) struct Cli {
     #[command(flatten)]
     pub(crate) connection: ConnectionArgs,
     #[command(flatten)]
@@ -155,9 +155,9 @@ Example:
     /// Keep the books: months, settlement, close, pay, reverse, correct, earlier, journal
     #[command(subcommand)]
     Billing(billing::ledger::BillingCommand),
-    /// Dispute a statement's line: list, open, resolve
+    /// Dispute a statement's line: list, open, answer, resolve, reverse
     #[command(subcommand)]
-    Disputes(billing::disputes::AllDisputesCommand),
+    Disputes(billing::disputes::DisputesCommand),
     Terms(billing::terms::TermsArgs),
     /// Check the tamper-evident log: checkpoint, export, verify, records
     #[command(
@@ -177,7 +177,7 @@ Example:
     Members(members::MembersCommand),
     /// Manage plants: list, show, put
     #[command(subcommand)]
-    Plants(members::PlantsOrShow),
+    Plants(members::PlantsCommand),
     /// Manage a plant's prices for material, outside steps and delivery: show, set, remove
     #[command(subcommand)]
     Prices(crate::commands::prices::PricesCommand),
@@ -189,7 +189,7 @@ Example:
     Offers(offers::OffersCommand),
     Overtime(crate::commands::overtime::OvertimeArgs),
     /// Manage machine classes, materials and outside steps: show, add, remove
-    #[command(subcommand, alias = "catalog")]
+    #[command(subcommand)]
     Catalogue(catalogue::CatalogueCommand),
     /// Manage a plant's shifts and holidays: show, set, holiday, workday
     #[command(subcommand)]
@@ -200,7 +200,8 @@ Example:
     Import(import::ImportCommand),
     Export(export::ExportArgs),
     Template(export::TemplateArgs),
-    Status(status::StatusArgs),
+    /// Show the nodes, the leader, replication progress, plan statistics and warnings
+    Status,
     Doctor(crate::commands::doctor::DoctorArgs),
     /// Manage cluster nodes: list, add, remove, transfer-leader, snapshot
     #[command(subcommand)]
@@ -216,7 +217,7 @@ Example:
     Principals(operate::PrincipalsCommand),
     /// Manage web app users: list, invite, approve, reset, sign-out and more
     #[command(subcommand)]
-    People(people::PeopleOrEdit),
+    People(people::PeopleCommand),
     /// Manage your company's tokens: list, create, revoke
     #[command(subcommand)]
     Tokens(crate::commands::tokens::TokensCommand),
@@ -225,7 +226,7 @@ Example:
     Companies(crate::commands::companies::CompaniesCommand),
     /// Manage the alliance's policy: get, put, preset and more
     #[command(subcommand)]
-    Policy(operate::PolicyOrPreset),
+    Policy(operate::PolicyCommand),
     /// Print a shell completion script
     #[command(after_help = "Example:\n  millpool completions bash > /etc/bash_completion.d/millpool")]
     Completions {

@@ -4,14 +4,14 @@ pub(crate) mod saved;
 
 use crate::client::{Client, ClientOptions, TlsOptions};
 use crate::failure::Failure;
-use crate::parse::{self, flag};
 use clap::Args;
+use millpool_tables::values::{self, flag};
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// Where a coordinator listens if nothing else is said.
-pub const ENDPOINT_DEFAULT: &str = "127.0.0.1:7400";
+pub(crate) const ENDPOINT_DEFAULT: &str = "127.0.0.1:7400";
 /// The configuration file, in the user's configuration folder.
 const CONFIG_FILE: &str = "millpool/config.toml";
 
@@ -45,7 +45,7 @@ pub struct ConnectionArgs {
     #[arg(long, global = true, value_name = "FILE")]
     pub token_file: Option<PathBuf>,
     /// Time limit for a call, including retries
-    #[arg(long, global = true, value_name = "DURATION", value_parser = flag(parse::duration_s))]
+    #[arg(long, global = true, value_name = "DURATION", value_parser = flag(values::duration_s))]
     pub timeout: Option<u32>,
     /// Configuration file [default: millpool/config.toml in the user's configuration folder]
     #[arg(long, global = true, value_name = "FILE", env = "MILLPOOL_CLI_CONFIG", hide_env_values = true)]
@@ -116,7 +116,7 @@ impl ConnectionArgs {
             (None, Some(token), _) => Some(token.trim().to_owned()),
             (None, None, None) => None,
         };
-        let of_file = file.timeout.as_deref().map(parse::duration_s).transpose();
+        let of_file = file.timeout.as_deref().map(values::duration_s).transpose();
         let of_file = of_file
             .map_err(|accepted| format!("invalid timeout in the configuration file: expected {accepted}"))?;
         if let Some(seconds) = self.timeout.or(of_file) {
@@ -216,8 +216,15 @@ mod tests {
             endpoints: endpoints.iter().map(|&at| at.to_owned()).collect(),
             ..Default::default()
         };
-        let here =
-            ["127.0.0.1:1", "127.8.0.1:1", "localhost:1", "LOCALHOST:1", "[::1]:1", "http://127.0.0.1:1/"];
+        let here = [
+            "127.0.0.1:1",
+            "127.8.0.1:1",
+            "localhost:1",
+            "LOCALHOST:1",
+            "[::1]:1",
+            "http://127.0.0.1:1/",
+            "http://localhost:80",
+        ];
         assert!(flags(&here).client(&environment).is_ok());
 
         for there in
@@ -249,7 +256,17 @@ mod tests {
     fn what_cannot_be_used_is_named() {
         let flags =
             |endpoint: &str| ConnectionArgs { endpoints: vec![endpoint.to_owned()], ..Default::default() };
-        for endpoint in ["", "host", "host:", ":7400", "host:99999", "https://host:7400", "a b:1"] {
+        for endpoint in [
+            "",
+            "host",
+            "host:",
+            ":7400",
+            "host:99999",
+            "https://host:7400",
+            "a b:1",
+            "me@host:1",
+            "host:1/path",
+        ] {
             let failure = flags(endpoint).client(&Environment::default()).unwrap_err();
             assert_eq!(failure.exit_code(), crate::failure::EXIT_USAGE, "{endpoint}");
             assert!(failure.to_string().contains(&format!("'{endpoint}'")), "{failure}");

@@ -1,26 +1,19 @@
 //! Formatting of quantities, times and states.
 
-use crate::parse::Clock;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use millpool_proto::v1::{
-    BookingStatus, DisturbanceCause, DisturbanceKind, MachineClass, MachineState, Objective, OperationState,
-    OrderStage, Price, PriceLine, Role, Shift, Size, Supplies, SupplyAmounts,
+    Account, BookingStatus, DisturbanceCause, DisturbanceKind, MachineClass, MachineState, Objective,
+    OperationState, OrderStage, Price, PriceLine, Role, Shift, Size, Supplies, SupplyAmounts,
 };
-use millpool_tables::billing::kinds;
+use millpool_tables::billing::{kinds, labels};
+use millpool_tables::values::Clock;
 use millpool_tables::write::Language;
+use num_format::ToFormattedString as _;
 
 /// Digits in groups of three.
 pub fn grouped(number: u64) -> String {
-    let digits = number.to_string();
-    let mut shown = String::with_capacity(digits.len() * 4 / 3);
-    for (at, digit) in digits.chars().enumerate() {
-        if at > 0 && (digits.len() - at).is_multiple_of(3) {
-            shown.push(',');
-        }
-        shown.push(digit);
-    }
-    shown
+    number.to_formatted_string(&num_format::Locale::en)
 }
 
 /// Money: "1,234.56 CNY".
@@ -33,6 +26,12 @@ pub fn amount(fen: i64) -> String {
     let sign = if fen < 0 { "-" } else { "" };
     let fen = fen.unsigned_abs();
     format!("{sign}{}.{:02}", grouped(fen / 100), fen % 100)
+}
+
+/// An account in words: "Buyer tern".
+pub fn account_name(account: Option<&Account>) -> String {
+    let id = account.map_or("", |account| &account.id);
+    format!("{} {id}", Language::English.choose(labels::account(account))).trim_end().to_owned()
 }
 
 /// A price's processing: "900.00 processing including 120.00 for overtime".
@@ -65,7 +64,7 @@ pub(crate) fn supplies(chosen: Option<Supplies>, amounts: Option<SupplyAmounts>)
 }
 
 /// A duration by its two largest units: "1 h 30 min".
-pub fn duration(seconds: i64) -> String {
+pub(crate) fn duration(seconds: i64) -> String {
     let sign = if seconds < 0 { "-" } else { "" };
     let mut left = seconds.unsigned_abs();
     let mut parts = Vec::new();
@@ -110,20 +109,20 @@ pub(crate) fn promises_in_danger(plan: &millpool_proto::v1::PlanSummary) -> Opti
 }
 
 /// Carbon: "12.35 kg".
-pub fn carbon(grams: i64) -> String {
+pub(crate) fn carbon(grams: i64) -> String {
     let sign = if grams < 0 { "-" } else { "" };
     let decagrams = (grams.unsigned_abs() + 5) / 10;
     format!("{sign}{}.{:02} kg", grouped(decagrams / 100), decagrams % 100)
 }
 
 /// Energy: "3.25 kWh".
-pub fn energy(wh: u64) -> String {
+pub(crate) fn energy(wh: u64) -> String {
     let hundredths = (wh + 5) / 10;
     format!("{}.{:02} kWh", grouped(hundredths / 100), hundredths % 100)
 }
 
 /// Mass: "3 kg", "2.5 kg", "800 g".
-pub fn mass(grams: u64) -> String {
+pub(crate) fn mass(grams: u64) -> String {
     match grams {
         0..1000 => format!("{grams} g"),
         _ if grams.is_multiple_of(1000) => format!("{} kg", grouped(grams / 1000)),
@@ -135,23 +134,23 @@ pub fn mass(grams: u64) -> String {
 }
 
 /// A box: "200 × 120 × 60".
-pub fn size(size: Option<&Size>) -> String {
+pub(crate) fn size(size: Option<&Size>) -> String {
     size.map_or_else(String::new, |size| format!("{} × {} × {}", size.x_mm, size.y_mm, size.z_mm))
 }
 
 /// An order's raw workpiece: a box, or "Φ60 × 180".
 pub(crate) fn stock(order: &millpool_proto::v1::Order) -> String {
-    crate::parse::round_stock(order)
+    millpool_tables::values::round_stock(order)
         .map_or_else(|| size(order.size.as_ref()), |(diameter, length)| format!("Φ{diameter} × {length}"))
 }
 
 /// A ratio in percent: "78.0 %"; a dash where there is none.
-pub fn ratio(ratio: Option<f64>) -> String {
+pub(crate) fn ratio(ratio: Option<f64>) -> String {
     ratio.map_or_else(|| "–".to_owned(), |ratio| format!("{:.1} %", ratio * 100.0))
 }
 
 /// A rate in basis points: "2.5 %".
-pub fn percent(bp: u32) -> String {
+pub(crate) fn percent(bp: u32) -> String {
     format!("{} %", f64::from(bp) / 100.0)
 }
 
@@ -173,7 +172,7 @@ pub(crate) fn gap(cost_fen: i64, bound_fen: i64) -> String {
 
 /// A time in the clock's zone, RFC 3339 without seconds where they are 0: "2026-11-28 17:00+08:00",
 /// "2026-11-28 09:00Z". A dash for 0.
-pub fn time(seconds: i64, clock: &Clock) -> String {
+pub(crate) fn time(seconds: i64, clock: &Clock) -> String {
     let Some(at) = Some(seconds).filter(|s| *s != 0).and_then(|s| Timestamp::from_second(s).ok()) else {
         return "–".to_owned();
     };
@@ -193,7 +192,7 @@ const AHEAD_MAX_S: u64 = 366 * 86_400;
 
 /// What a coordinator says, with its numbers as people write them: the contract has money in fen, and times in seconds since
 /// 1970 or in UTC. `field` is what it speaks of; empty where it says that itself.
-pub fn legible(text: &str, field: &str, clock: &Clock) -> String {
+pub(crate) fn legible(text: &str, field: &str, clock: &Clock) -> String {
     let (mut field, mut legible) = (field, String::new());
     for word in text.split_inclusive(char::is_whitespace) {
         let bare = word.trim_matches(|c: char| !c.is_alphanumeric() && c != '-');
@@ -224,7 +223,7 @@ pub fn legible(text: &str, field: &str, clock: &Clock) -> String {
 }
 
 /// How far away a time is: "in 5 d", "2 h ago".
-pub fn relative(seconds: i64, clock: &Clock) -> String {
+pub(crate) fn relative(seconds: i64, clock: &Clock) -> String {
     let ahead = seconds - clock.now_s();
     match ahead {
         0 => "now".to_owned(),
@@ -244,7 +243,7 @@ pub(crate) fn age(seconds: i64, clock: &Clock) -> String {
 }
 
 /// A machine class.
-pub fn class(class: MachineClass) -> &'static str {
+pub(crate) fn class(class: MachineClass) -> &'static str {
     match class {
         MachineClass::Unspecified => "unspecified",
         MachineClass::Lathe => "lathe",
@@ -257,12 +256,12 @@ pub fn class(class: MachineClass) -> &'static str {
 }
 
 /// A machine class, by the `class_name` beside it if that is set.
-pub fn named_class(of: MachineClass, class_name: &str) -> &str {
+pub(crate) fn named_class(of: MachineClass, class_name: &str) -> &str {
     if class_name.is_empty() { class(of) } else { class_name }
 }
 
 /// A machine's state.
-pub fn machine_state(state: MachineState) -> &'static str {
+pub(crate) fn machine_state(state: MachineState) -> &'static str {
     match state {
         MachineState::Unknown => "unknown",
         MachineState::Off => "off",
@@ -276,7 +275,7 @@ pub fn machine_state(state: MachineState) -> &'static str {
 }
 
 /// Where a booking stands.
-pub fn booking_status(status: BookingStatus) -> &'static str {
+pub(crate) fn booking_status(status: BookingStatus) -> &'static str {
     match status {
         BookingStatus::Unspecified => "unspecified",
         BookingStatus::Held => "held",
@@ -296,7 +295,7 @@ pub(crate) fn order_stage(stage: OrderStage) -> String {
 }
 
 /// How far an operation is.
-pub fn operation_state(state: OperationState) -> &'static str {
+pub(crate) fn operation_state(state: OperationState) -> &'static str {
     match state {
         OperationState::Planned => "planned",
         OperationState::Running => "running",
@@ -318,7 +317,7 @@ pub(crate) fn price_lines(lines: &[PriceLine]) -> Vec<String> {
 }
 
 /// A disturbance's kind.
-pub fn disturbance(kind: DisturbanceKind) -> &'static str {
+pub(crate) fn disturbance(kind: DisturbanceKind) -> &'static str {
     match kind {
         DisturbanceKind::Unspecified => "disturbance",
         DisturbanceKind::Breakdown => "breakdown",
@@ -330,7 +329,7 @@ pub fn disturbance(kind: DisturbanceKind) -> &'static str {
 }
 
 /// By which measure an option is best.
-pub fn objective(objective: Objective) -> &'static str {
+pub(crate) fn objective(objective: Objective) -> &'static str {
     match objective {
         Objective::Unspecified | Objective::Cheapest => "cheapest",
         Objective::Fastest => "fastest",
@@ -339,7 +338,7 @@ pub fn objective(objective: Objective) -> &'static str {
 }
 
 /// A principal's role.
-pub fn role(role: Role) -> &'static str {
+pub(crate) fn role(role: Role) -> &'static str {
     match role {
         Role::Unspecified => "unspecified",
         Role::Buyer => "buyer",
@@ -351,7 +350,7 @@ pub fn role(role: Role) -> &'static str {
 }
 
 /// A weekly shift: "mon-fri 18:00-06:00".
-pub fn shift(shift: &Shift) -> String {
+pub(crate) fn shift(shift: &Shift) -> String {
     const NAMES: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
     let name = |day: u32| NAMES.get(day.wrapping_sub(1) as usize).copied().unwrap_or("?");
     let mut parts: Vec<String> = Vec::new();
@@ -465,7 +464,7 @@ mod tests {
     #[test]
     fn shifts_are_shown_as_they_are_written() {
         for text in ["mon-fri 18:00-06:00", "sat,sun 00:00-24:00", "mon,wed 08:00-12:30", "tue 08:00-12:00"] {
-            assert_eq!(shift(&crate::parse::shift(text).unwrap()), text);
+            assert_eq!(shift(&millpool_tables::values::shift(text).unwrap()), text);
         }
     }
 }

@@ -31,19 +31,19 @@ pub enum Failure {
 }
 
 /// Exit code of a command that did what it was told.
-pub const EXIT_OK: u8 = 0;
+pub(crate) const EXIT_OK: u8 = 0;
 /// Exit code of a command that was refused.
-pub const EXIT_REFUSED: u8 = 1;
+pub(crate) const EXIT_REFUSED: u8 = 1;
 /// Exit code of a command that was not understood; the same as clap's.
 pub const EXIT_USAGE: u8 = 2;
 /// Exit code where no coordinator could serve, and nothing has happened.
-pub const EXIT_UNAVAILABLE: u8 = 3;
+pub(crate) const EXIT_UNAVAILABLE: u8 = 3;
 /// Exit code where a write may have happened.
-pub const EXIT_OUTCOME_UNKNOWN: u8 = 4;
+pub(crate) const EXIT_OUTCOME_UNKNOWN: u8 = 4;
 
 impl Failure {
     /// The same in a command that writes under this id.
-    pub fn of_write(self, request_id: &str, is_repeated: bool) -> Self {
+    pub(crate) fn of_write(self, request_id: &str, is_repeated: bool) -> Self {
         // Who reaches nobody, or is not let in, is not told what an earlier try has done.
         let learns_nothing = |error: &ClientError| {
             error.kind == ErrorKind::Unavailable || error.details.code == Code::Unauthenticated
@@ -58,7 +58,7 @@ impl Failure {
     }
 
     /// The exit code.
-    pub fn exit_code(&self) -> u8 {
+    pub(crate) fn exit_code(&self) -> u8 {
         match self {
             Self::Client(error) => match error.kind {
                 ErrorKind::Usage => EXIT_USAGE,

@@ -6,13 +6,13 @@
 //! hatched, running work outlined, finished work pale. Hovering over a bar tells its particulars.
 
 use crate::display::{self, gap};
-use crate::parse::Clock;
 use crate::svg::{Canvas, escaped, fitting};
 use jiff::{Timestamp, ZonedDateTime};
 use millpool_proto::v1::{
     Assignment, GetPlanResponse, MachineClass, OperationState, Optimisation, PlanEntry, PlanRow, PlanSummary,
     PlannedChangeover, Window,
 };
+use millpool_tables::values::Clock;
 use std::collections::{BTreeMap, HashMap};
 
 /// How machines are grouped.
@@ -42,7 +42,7 @@ const PATTERNS: &str = "\
 
 /// The stretch of time that a chart shows: what was asked for, else from this hour to the end of the
 /// last assignment.
-pub fn span(plan: &GetPlanResponse, asked: (i64, i64), clock: &Clock) -> (i64, i64) {
+pub(crate) fn span(plan: &GetPlanResponse, asked: (i64, i64), clock: &Clock) -> (i64, i64) {
     let now_s = clock.now_s();
     let places = || plan.entries.iter().filter_map(|entry| entry.assignment.as_ref());
     let from_s = match asked.0 {
@@ -492,7 +492,7 @@ fn percent(part: i64, whole: i64) -> String {
 }
 
 /// An entry's lot as dispatch lists name it: "b000042", and "b000042-2" for the second sub-lot.
-pub fn lot_name(entry: &PlanEntry) -> String {
+pub(crate) fn lot_name(entry: &PlanEntry) -> String {
     let id = &entry.booking_id;
     match entry.assignment.as_ref().map_or(0, |place| place.sub_lot) {
         lot @ 2.. if !id.contains('-') => format!("{id}-{lot}"),

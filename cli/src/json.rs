@@ -5,11 +5,10 @@
 //! form that a person would write on the command line is understood too: `"due_s": "+5d"`,
 //! `"setup_s": "20m"`, `"size": "200x120x60"`, `"class": "five-axis"`.
 
-use crate::parse::{self, Clock, When};
 use crate::route;
-use millpool_tables::text::{decode, narrow};
-use millpool_tables::values;
-use prost::Message;
+use millpool_messages::Message;
+use millpool_tables::text::narrow;
+use millpool_tables::values::{self, Clock, When};
 use prost_reflect::{
     DescriptorPool, DeserializeOptions, DynamicMessage, EnumDescriptor, FieldDescriptor, Kind,
     MessageDescriptor, SerializeOptions,
@@ -27,7 +26,7 @@ fn descriptor(name: &str) -> Result<MessageDescriptor, String> {
 }
 
 /// A message as JSON. `name` is its name in the contract, e.g. "Booking".
-pub fn show<M: Message>(name: &str, message: &M) -> Result<Value, String> {
+pub fn show<M: prost::Message>(name: &str, message: &M) -> Result<Value, String> {
     let mut dynamic = DynamicMessage::new(descriptor(name)?);
     dynamic.transcode_from(message).map_err(|error| error.to_string())?;
     let options = SerializeOptions::new()
@@ -38,7 +37,7 @@ pub fn show<M: Message>(name: &str, message: &M) -> Result<Value, String> {
 }
 
 /// A message from JSON.
-pub fn read<M: Message + Default>(name: &str, mut value: Value, clock: &Clock) -> Result<M, String> {
+pub fn read<M: prost::Message + Default>(name: &str, mut value: Value, clock: &Clock) -> Result<M, String> {
     let descriptor = descriptor(name)?;
     understand(&descriptor, &mut value, clock, "")?;
     let options = DeserializeOptions::new().deny_unknown_fields(true);
@@ -48,7 +47,7 @@ pub fn read<M: Message + Default>(name: &str, mut value: Value, clock: &Clock) -
 }
 
 /// A message from standard protobuf JSON, without the forms that people type.
-pub fn read_exact<M: Message + Default>(name: &str, text: &str) -> Result<M, String> {
+pub fn read_exact<M: prost::Message + Default>(name: &str, text: &str) -> Result<M, String> {
     let mut source = serde_json::Deserializer::from_str(text);
     let dynamic =
         DynamicMessage::deserialize(descriptor(name)?, &mut source).map_err(|error| error.to_string())?;
@@ -56,28 +55,23 @@ pub fn read_exact<M: Message + Default>(name: &str, text: &str) -> Result<M, Str
     dynamic.transcode_to().map_err(|error| error.to_string())
 }
 
-/// The content of a JSON or TOML file in UTF-8, UTF-16 or GB18030 ("-" reads standard input).
-pub fn file(path: &Path) -> Result<Value, String> {
-    let told = path.display();
-    let (source, bytes) = match path == Path::new("-") {
-        true => ("standard input".to_owned(), millpool_files::bytes_of(std::io::stdin())),
-        false => (told.to_string(), millpool_files::read(path)),
+/// The content of a file: TOML if its name ends in `.toml`, and JSON otherwise. "-" reads JSON from standard input.
+pub(crate) fn file(path: &Path) -> Result<Value, String> {
+    let (source, text) = match path == Path::new("-") {
+        true => ("standard input".to_owned(), millpool_files::text_of(std::io::stdin())),
+        false => (path.display().to_string(), millpool_files::text(path)),
     };
-    let text = bytes.map_err(|error| error.to_string()).and_then(|bytes| decode(&bytes));
     let text = text.map_err(|error| format!("{source}: {error}"))?;
-    let has_extension = |wanted: &str| path.extension().is_some_and(|end| end.eq_ignore_ascii_case(wanted));
-    // Without either extension the content decides: a JSON message is an object.
-    if has_extension("toml")
-        || !(has_extension("json") || text.trim_start().starts_with('{') || text.is_empty())
-    {
-        let value: toml::Value = toml::from_str(&text).map_err(|error| format!("{told}: {error}"))?;
-        return Ok(from_toml(value));
+
+    if path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("toml")) {
+        return toml::from_str(&text).map(from_toml).map_err(|error| format!("{source}: {error}"));
     }
-    serde_json::from_str(&text).map_err(|error| format!("{told}: {error}"))
+    serde_json::from_str(&text)
+        .map_err(|error| format!("{source}: invalid JSON: {error}; a TOML file's name must end in .toml"))
 }
 
 /// The first of these fields that a file of a message leaves out.
-pub fn left_out<'a>(name: &str, value: &Value, needed: &[&'a str]) -> Option<&'a str> {
+pub(crate) fn left_out<'a>(name: &str, value: &Value, needed: &[&'a str]) -> Option<&'a str> {
     let fields = descriptor(name).ok()?;
     let has = |key: &str| {
         let other = fields.get_field_by_name(key).map(|field| field.json_name().to_owned());
@@ -179,10 +173,10 @@ fn understand_one(field: &FieldDescriptor, value: &mut Value, clock: &Clock, at:
             values::pause_rule(text).map(|rule| rule.as_str_name().into())
         }
         Kind::Enum(of) => Ok(Value::from(enum_name(&of, text))),
-        Kind::Message(inner) if inner.name() == "Size" => parse::workpiece(text)
+        Kind::Message(inner) if inner.name() == "Size" => values::workpiece(text)
             .map(|size| serde_json::json!({"x_mm": size.x_mm, "y_mm": size.y_mm, "z_mm": size.z_mm})),
         Kind::Message(inner) if inner.name() == "Drawing" => {
-            Err("an uploaded drawing; attach files with --drawing".to_owned())
+            Err(Message::verbatim("an uploaded drawing; attach files with --drawing"))
         }
         Kind::Uint32 | Kind::Uint64 | Kind::Int64
             if text.parse::<i64>().is_err() || is_ambiguous(field, text) =>
@@ -213,35 +207,35 @@ fn is_ambiguous(field: &FieldDescriptor, text: &str) -> bool {
 
 /// What is written in a field of numbers. In the contract, 64-bit `_s` are times and 32-bit `_s` are
 /// durations.
-fn number(field: &FieldDescriptor, text: &str, clock: &Clock) -> Result<Value, String> {
+fn number(field: &FieldDescriptor, text: &str, clock: &Clock) -> Result<Value, Message> {
     let (name, kind) = (field.name(), field.kind());
     if is_ambiguous(field, text) {
         let accepted = match is_money(field) {
             true => "a clear amount: write fen without quotes, or add the unit, as in '320 CNY'",
             false => "a clear time: write a Unix timestamp without quotes, or a date such as 2026-11-28",
         };
-        return Err(accepted.to_owned());
+        return Err(Message::verbatim(accepted));
     }
     // As on the command line: who ends with a day means all of it, and a duration counts from the start.
     if name == "end_s" && (!text.contains(':') || text.trim_start().starts_with('+')) {
-        return Err("an end time with a time of day, such as '2026-11-28 17:00'".to_owned());
+        return Err(Message::verbatim("an end time with a time of day, such as '2026-11-28 17:00'"));
     }
     if name.ends_with("_s") && kind == Kind::Int64 {
         When::read(text)?.resolve_s(clock).map(Value::from)
     } else if ["_s", "_s_per_lot"].iter().any(|end| name.ends_with(end))
         || ["seconds", "s_per_km"].contains(&name)
     {
-        parse::duration_s(text).map(Value::from)
+        values::duration_s(text).map(Value::from)
     } else if ["run_ms_per_piece", "cycle_ms"].contains(&name) {
         values::duration_ms(text).map(Value::from)
     } else if name == "machines_max" {
         route::machines_max(text).map(Value::from)
     } else if is_money(field) {
-        parse::money_fen(text).map(Value::from)
+        values::money_fen(text).map(Value::from)
     } else if name.starts_with("mass") {
-        parse::mass_g(text).map(Value::from)
+        values::mass_g(text).map(Value::from)
     } else if name.ends_with("_um") {
-        parse::tolerance_um(text).map(Value::from)
+        values::tolerance_um(text).map(Value::from)
     } else {
         values::count(text).map(Value::from)
     }
@@ -306,6 +300,20 @@ mod tests {
         assert_eq!(shown["budget_fen"], 0, "fields at their default are written too");
         assert_eq!(shown["route"][0]["class"], "MACHINE_CLASS_CMM");
         assert_eq!(read::<Order>("Order", shown, &clock()).unwrap(), order);
+    }
+
+    #[test]
+    fn the_name_of_a_file_decides_its_format() {
+        let folder = tempfile::tempdir().unwrap();
+        let read_as = |name: &str, text: &str| {
+            let path = folder.path().join(name);
+            std::fs::write(&path, text).unwrap();
+            file(&path)
+        };
+
+        assert_eq!(read_as("order.TOML", "quantity = 3"), Ok(json!({"quantity": 3})));
+        assert_eq!(read_as("order", r#"{"quantity": 3}"#), Ok(json!({"quantity": 3})));
+        assert!(read_as("order.txt", "quantity = 3").unwrap_err().ends_with("must end in .toml"));
     }
 
     #[test]

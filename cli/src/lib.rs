@@ -4,49 +4,50 @@
 //! so that tests run it in-process; [`client::Client`] is for programs.
 //!
 //! - [`client`]: the coordinators' public API for Rust programs: retries, failover, watches, errors.
-//! - [`args`]: the command line; [`connection`]: the cluster's addresses and the credentials.
-//! - [`commands`]: one file per command or group of commands.
-//! - [`order`]: an order from flags or a file; [`route`]: its steps.
-//! - [`parse`] and [`display`]: parsing and formatting of quantities and times.
+//! - `args`: the command line; [`connection`]: the cluster's addresses and the credentials.
+//! - `commands`: one file per command or group of commands.
+//! - `order`: an order from flags or a file; `route`: its steps.
+//! - [`display`]: formatting of quantities and times, which [`millpool_tables::values`] parses.
 //! - [`json`]: API messages as JSON and TOML.
 //! - [`gantt`]: the plan as SVG; [`spent`]: machine time by state as SVG; [`svg`]: the writer that both use.
 //! - [`verify`]: offline verification of an exported statement.
-//! - [`output`]: tables, sentences, JSON, colour; [`failure`]: errors and exit codes.
+//! - `output`: tables, sentences, JSON, colour; `failure`: errors and exit codes.
 //!
 //! **Invariant:** this crate uses neither the solver nor the replicated state. It reaches a cluster only
 //! through the public API, so any client can do what the command does.
 
 mod alliance_time;
-pub mod args;
+mod args;
 pub mod client;
-pub mod commands;
+mod commands;
 pub mod connection;
 pub mod display;
-pub mod failure;
+mod failure;
 pub mod gantt;
 mod help;
 pub mod json;
-pub mod order;
-pub mod output;
-pub mod parse;
-pub mod route;
+mod order;
+mod output;
+mod route;
 pub mod spent;
 pub mod svg;
 pub mod verify;
 
-#[doc(hidden)]
-pub use self::{display as shown, parse as written, svg as drawing};
+pub use commands::own::step::read as read_own_step;
+pub use failure::{EXIT_USAGE, Failure};
+pub use millpool_tables::values::Clock;
+pub use output::printable;
+pub use route::operation as read_operation;
 
 use args::{Cli, Command};
 use clap::{CommandFactory as _, FromArgMatches as _};
 use commands::Context;
 use connection::Environment;
-use failure::{EXIT_OK, EXIT_USAGE, Failure};
+use failure::EXIT_OK;
 use futures::future::LocalBoxFuture;
 use jiff::tz::TimeZone;
 use millpool_locales::Locale;
 use output::Output;
-use parse::Clock;
 use std::io::Write;
 use std::sync::Arc;
 use tokio::sync::SetOnce;
@@ -59,6 +60,8 @@ pub struct Surroundings<'a> {
     pub notices: &'a mut (dyn Write + Send),
     /// Now and here.
     pub clock: Clock,
+    /// Whether a cluster with a simulated clock, such as the demo's, decides what time it is.
+    pub follows_simulated_clock: bool,
     /// What the environment says.
     pub environment: Environment,
     /// Columns of the terminal, where answers go to one.
@@ -70,22 +73,6 @@ pub struct Surroundings<'a> {
 
 /// Runs the command with these words, the first being its name, and answers with its exit code.
 pub fn run(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u8> {
-    run_by(words, around, TimeSource::Given)
-}
-
-/// The same as [`run`], but a cluster with a simulated clock decides what time it is.
-#[doc(hidden)]
-pub fn run_in_alliance_time(words: Vec<String>, around: Surroundings<'_>) -> LocalBoxFuture<'_, u8> {
-    run_by(words, around, TimeSource::Alliance)
-}
-
-#[derive(PartialEq, Eq)]
-enum TimeSource {
-    Given,
-    Alliance,
-}
-
-fn run_by(words: Vec<String>, around: Surroundings<'_>, time: TimeSource) -> LocalBoxFuture<'_, u8> {
     Box::pin(async move {
         let (cli, matches) = match parse_words(&words) {
             Ok(parsed) => parsed,
@@ -95,7 +82,7 @@ fn run_by(words: Vec<String>, around: Surroundings<'_>, time: TimeSource) -> Loc
         if display.utc {
             clock.zone = TimeZone::UTC;
         }
-        if time == TimeSource::Alliance && alliance_time::matters_to(&cli.command) {
+        if around.follows_simulated_clock && alliance_time::matters_to(&cli.command) {
             let simulated = alliance_time::simulated_now(&cli.connection, &around.environment).await;
             clock.now = simulated.unwrap_or(clock.now);
         }
@@ -167,7 +154,7 @@ fn parse_words(words: &[String]) -> Result<(Cli, clap::ArgMatches), clap::Error>
 /// Help, the version, or what was wrong with the command line.
 fn print_usage(told: &clap::Error, words: &[String], around: Surroundings<'_>) -> u8 {
     // The message quotes the command line between its own colour codes, so it is made again from escaped words.
-    let escaped: Vec<String> = words.iter().map(|word| output::printable(word)).collect();
+    let escaped: Vec<String> = words.iter().map(|word| printable(word)).collect();
     let again = (escaped != words).then(|| parse_words(&escaped).err()).flatten();
     let text = match words {
         // With a MILLPOOL_ variable set, clap would print its ungrouped list.
@@ -223,35 +210,32 @@ async fn dispatch(command: &Command, locale: Locale, context: &mut Context<'_>) 
         Command::Charges(args) => commands::billing::statement::charges(args, context).await,
         Command::Statement(args) => commands::billing::statement::run(args, context).await,
         Command::Billing(command) => commands::billing::ledger::run(command, context).await,
-        Command::Disputes(command) => commands::billing::disputes::run_any(command, context).await,
+        Command::Disputes(command) => commands::billing::disputes::run(command, context).await,
         Command::Terms(args) => commands::billing::terms::run(args, context).await,
         Command::Audit(command) => commands::billing::audit::run(command, context).await,
         Command::Value(command) => commands::billing::value::run(command, context).await,
         Command::Members(command) => commands::members::members(command, context).await,
-        Command::Plants(command) => commands::members::plants_or_show(locale, command, context).await,
+        Command::Plants(command) => commands::members::plants(command, locale, context).await,
         Command::Prices(command) => commands::prices::run(command, context).await,
         Command::Machines(command) => commands::machines::run(command, context).await,
         Command::Offers(command) => commands::offers::run(command, context).await,
         Command::Overtime(args) => commands::overtime::run(args, context).await,
         Command::Catalogue(command) => commands::catalogue::run(command, context).await,
-        Command::Calendar(command) => {
-            let owner = commands::holidays::Owner::of_invocation(Cli::command(), context)?;
-            commands::calendar::run_for(command, owner, context).await
-        }
+        Command::Calendar(command) => commands::calendar::run(command, context).await,
         Command::Block(args) => commands::block::run(args, context).await,
-        Command::Import(command) => commands::import::run_invocation(command, Cli::command(), context).await,
+        Command::Import(command) => commands::import::run(command, locale, context).await,
         Command::Export(args) => commands::export::run(args, context).await,
         Command::Template(args) => commands::export::template(args, &mut context.output),
-        Command::Status(_) => commands::status::run_in(locale, context).await,
+        Command::Status => commands::status::run(locale, context).await,
         Command::Doctor(args) => commands::doctor::run(args, &context.translator(locale), context).await,
         Command::Nodes(command) => commands::operate::nodes(command, context).await,
         Command::Backup(args) => commands::backup::run(args, context).await,
         Command::Restore { file } => Err(commands::backup::elsewhere(file.as_deref())),
         Command::Principals(command) => commands::operate::principals(command, context).await,
-        Command::People(command) => commands::people::run_or_edit(command, context).await,
+        Command::People(command) => commands::people::run(command, context).await,
         Command::Tokens(command) => commands::tokens::run(command, context).await,
         Command::Companies(command) => commands::companies::run(command, context).await,
-        Command::Policy(command) => commands::operate::policy_or_preset(command, context).await,
+        Command::Policy(command) => commands::operate::policy(command, context).await,
         Command::Completions { shell } => {
             let mut script = Vec::new();
             clap_complete::generate(*shell, &mut Cli::command(), "millpool", &mut script);

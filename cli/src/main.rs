@@ -1,14 +1,12 @@
 //! `millpool`: the command-line client.
 //!
-//! This file passes the process's arguments, streams, clock and environment to [`run_in_alliance_time`], which does the rest.
+//! This file passes the process's arguments, streams, clock and environment to [`run`], which does the rest.
 
 mod program;
 
 use jiff::Timestamp;
 use millpool_cli::connection::Environment;
-use millpool_cli::failure::EXIT_USAGE;
-use millpool_cli::parse::Clock;
-use millpool_cli::{Surroundings, run_in_alliance_time};
+use millpool_cli::{Clock, EXIT_USAGE, Surroundings, printable, run};
 use program::signals::Interrupt;
 use program::terminal;
 use std::io::{IsTerminal as _, stderr, stdout};
@@ -27,7 +25,7 @@ fn main() -> ExitCode {
     let zone = match terminal::time_zone() {
         Ok(zone) => zone,
         Err(error) => {
-            eprintln!("error: {}", millpool_cli::output::printable(&error));
+            eprintln!("error: {}", printable(&error));
             return ExitCode::from(EXIT_USAGE);
         }
     };
@@ -37,11 +35,12 @@ fn main() -> ExitCode {
         answers: &mut stdout(),
         notices: &mut stderr(),
         clock: Clock { now: Timestamp::now(), zone },
+        follows_simulated_clock: true,
         environment: Environment::read(),
         terminal: stdout().is_terminal().then(terminal::width),
         interrupted: Box::pin(interrupt.wait()),
     };
-    let exit_code = runtime.block_on(run_in_alliance_time(arguments, surroundings));
+    let exit_code = runtime.block_on(run(arguments, surroundings));
 
     interrupt.reraise_ctrl_c();
     // Do not wait for a DNS lookup that is still running.

@@ -1,70 +1,69 @@
 //! Order input: flags, a file, or a file with flags that override it.
 
 use crate::failure::Failure;
-use crate::parse::{self, Clock, When, flag};
 use crate::{json, route};
 use clap::Args;
 use millpool_proto::v1::{Operation, Order, OrderDetails, PauseRule, Size};
-use millpool_tables::values;
+use millpool_tables::values::{self, Clock, When, flag};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 
-pub use crate::route::operation;
+use crate::route::operation;
 
 /// What a buyer wants made, as flags.
 #[derive(Args, Clone, Debug, Default)]
 #[command(next_help_heading = "Order")]
-pub struct OrderArgs {
-    /// Read the order from a JSON or TOML file ('-' reads standard input); the flags below override it
+pub(crate) struct OrderArgs {
+    /// Read the order from a JSON or TOML file ('-' reads JSON from standard input); the flags below override it
     #[arg(long, value_name = "FILE")]
-    pub order: Option<PathBuf>,
+    pub(crate) order: Option<PathBuf>,
     /// Your reference, e.g. a purchase order number
     #[arg(long, value_name = "TEXT")]
-    pub reference: Option<String>,
+    pub(crate) reference: Option<String>,
     /// Number of pieces
     #[arg(long, value_name = "N", value_parser = flag(values::count))]
-    pub quantity: Option<u32>,
+    pub(crate) quantity: Option<u32>,
     /// Material, e.g. aluminium, 6061-T6, 45钢
     #[arg(long, value_name = "NAME")]
-    pub material: Option<String>,
+    pub(crate) material: Option<String>,
     /// Outer size of the raw workpiece, mm, e.g. 200x120x60.5, Φ50x200
-    #[arg(long, value_name = "XxYxZ", value_parser = flag(parse::workpiece))]
-    pub size: Option<Size>,
+    #[arg(long, value_name = "XxYxZ", value_parser = flag(values::workpiece))]
+    pub(crate) size: Option<Size>,
     /// Mass of the raw workpiece, e.g. 3kg, 800g
-    #[arg(long, value_name = "MASS", value_parser = flag(parse::mass_g))]
-    pub mass: Option<u64>,
+    #[arg(long, value_name = "MASS", value_parser = flag(values::mass_g))]
+    pub(crate) mass: Option<u64>,
     /// One step of the route; repeat in sequence. Give a class, then run=6m (per piece) or lot=2h (per lot), and as needed
     /// setup=20m family=F1 wait=2d pause=never|pieces|anywhere tol=20 (µm) axes=5 cert=AS9100. An outside step is a name and
     /// a wait: 'heat-treatment wait=2d'. Replaces the whole route
     #[arg(long = "op", value_name = "STEP", value_parser = operation)]
-    pub operations: Vec<Operation>,
+    pub(crate) operations: Vec<Operation>,
     /// When every operation may pause: never, pieces or anywhere [default: never, or between pieces if the lot fits no
     /// open window]
     #[arg(long, value_name = "RULE", value_parser = flag(values::pause_rule))]
-    pub pause: Option<PauseRule>,
+    pub(crate) pause: Option<PauseRule>,
     /// Split the order into at most this many sub-lots if that meets the due date: 1 to 32, or auto [default: 1]
     #[arg(long, value_name = "N", value_parser = flag(route::machines_max))]
-    pub machines_max: Option<u32>,
+    pub(crate) machines_max: Option<u32>,
     /// Earliest start [default: now]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
-    pub release: Option<When>,
+    pub(crate) release: Option<When>,
     /// Due date: +5d, 'fri 17:00' or 2026-11-28 (00:00). Later completion is allowed but penalised
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
-    pub due: Option<When>,
+    pub(crate) due: Option<When>,
     /// Hard deadline; a date alone means 00:00
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
-    pub deadline: Option<When>,
+    pub(crate) deadline: Option<When>,
     /// Maximum price, in CNY
-    #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen))]
-    pub budget: Option<i64>,
+    #[arg(long, value_name = "MONEY", value_parser = flag(values::some_money_fen))]
+    pub(crate) budget: Option<i64>,
     /// A plant that must not see or make the order, in addition to those in the file; repeatable
     #[arg(long, value_name = "PLANT")]
-    pub exclude: Vec<String>,
+    pub(crate) exclude: Vec<String>,
 }
 
 impl OrderArgs {
     /// The order.
-    pub fn read(&self, clock: &Clock) -> Result<Order, Failure> {
+    pub(crate) fn read(&self, clock: &Clock) -> Result<Order, Failure> {
         let mut order = match &self.order {
             Some(path) => from_file(path, clock)?,
             None => self.complete()?,
@@ -75,7 +74,7 @@ impl OrderArgs {
 
     /// A booked order with these flags applied, or replaced by the file. A file without `details` keeps the booked
     /// ones.
-    pub fn amend(&self, mut order: Order, clock: &Clock) -> Result<Order, Failure> {
+    pub(crate) fn amend(&self, mut order: Order, clock: &Clock) -> Result<Order, Failure> {
         if self.order.is_some() {
             let mut replacement = self.read(clock)?;
             // A diameter alone comes from the file's size.
@@ -157,14 +156,8 @@ impl OrderArgs {
             }
         }
         route::fold_outside_steps(order)?;
-        for step in &mut order.route {
-            if let Some(rule) = self.pause {
-                step.set_pause(rule);
-            }
-            // Coordinators of the previous release read only this field.
-            if step.pause() != PauseRule::Unspecified {
-                step.splittable = step.pause() == PauseRule::Anywhere;
-            }
+        if let Some(rule) = self.pause {
+            order.route.iter_mut().for_each(|step| step.set_pause(rule));
         }
         Ok(())
     }

@@ -4,33 +4,33 @@ mod errors;
 
 use crate::failure::Failure;
 use crate::json;
-use crate::parse::Clock;
 use comfy_table::{Attribute, Cell, CellAlignment, Color, ContentArrangement, LineStyle, Table, TableStyle};
 use millpool_proto::v1::Machine;
+use millpool_tables::values::Clock;
 use prost::Message;
 use serde_json::Value;
 use std::collections::HashMap;
 use std::io::{self, Write};
 
 /// Answers on one stream, notices on the other.
-pub struct Output<'a> {
+pub(crate) struct Output<'a> {
     /// Standard output, or a test's buffer.
-    pub answers: &'a mut (dyn Write + Send),
+    pub(crate) answers: &'a mut (dyn Write + Send),
     /// Standard error, or a test's buffer.
-    pub notices: &'a mut (dyn Write + Send),
+    pub(crate) notices: &'a mut (dyn Write + Send),
     /// Answers are JSON.
-    pub json: bool,
+    pub(crate) json: bool,
     /// Colours are wanted.
-    pub colour: bool,
+    pub(crate) colour: bool,
     /// Columns of the terminal, where answers go to one.
-    pub width: Option<u16>,
+    pub(crate) width: Option<u16>,
     /// Now, and the zone that times are shown in.
-    pub clock: Clock,
+    pub(crate) clock: Clock,
 }
 
 /// What a text's colour means.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Tone {
+pub(crate) enum Tone {
     /// Nothing.
     #[default]
     Plain,
@@ -82,25 +82,25 @@ pub(crate) fn printable_with_colours(text: &str) -> String {
 
 impl Output<'_> {
     /// One line of an answer.
-    pub fn line(&mut self, text: impl AsRef<str>) -> io::Result<()> {
+    pub(crate) fn line(&mut self, text: impl AsRef<str>) -> io::Result<()> {
         let escape = if self.colour { printable_with_colours } else { printable };
         writeln!(self.answers, "{}", escape(text.as_ref()))
     }
 
     /// An error message.
-    pub fn error(&mut self, text: &str) -> io::Result<()> {
+    pub(crate) fn error(&mut self, text: &str) -> io::Result<()> {
         let label = self.paint(Tone::Bad, "error:");
         writeln!(self.notices, "{label} {}", printable(text))
     }
 
     /// One line beside the answer, for people.
-    pub fn notice(&mut self, text: impl AsRef<str>) -> io::Result<()> {
+    pub(crate) fn notice(&mut self, text: impl AsRef<str>) -> io::Result<()> {
         let text = self.paint(Tone::Faint, text.as_ref());
         writeln!(self.notices, "{text}")
     }
 
     /// A message of the contract: as JSON, or as `tell` says it to people. `name` is its name in the contract.
-    pub fn answer<M: Message>(
+    pub(crate) fn answer<M: Message>(
         &mut self,
         name: &str,
         message: &M,
@@ -113,30 +113,30 @@ impl Output<'_> {
     }
 
     /// A message as JSON over several lines.
-    pub fn value(&mut self, value: &Value) -> io::Result<()> {
+    pub(crate) fn value(&mut self, value: &Value) -> io::Result<()> {
         writeln!(self.answers, "{value:#}")
     }
 
     /// A message as JSON on one line.
-    pub fn value_line(&mut self, value: &Value) -> io::Result<()> {
+    pub(crate) fn value_line(&mut self, value: &Value) -> io::Result<()> {
         writeln!(self.answers, "{value}")?;
         self.answers.flush()
     }
 
     /// A text in a tone, where colours are wanted.
-    pub fn paint(&self, tone: Tone, text: &str) -> String {
+    pub(crate) fn paint(&self, tone: Tone, text: &str) -> String {
         let text = printable(text);
         if self.colour && tone != Tone::Plain { format!("{}{text}\x1b[0m", tone.code()) } else { text }
     }
 
     /// A table.
-    pub fn sheet(&mut self, sheet: &Sheet) -> io::Result<()> {
+    pub(crate) fn sheet(&mut self, sheet: &Sheet) -> io::Result<()> {
         let shown = sheet.draw(self.colour, self.width);
         self.answers.write_all(shown.as_bytes())
     }
 
     /// Names and texts below each other: the particulars of one thing.
-    pub fn particulars(&mut self, rows: &[(&str, String)]) -> io::Result<()> {
+    pub(crate) fn particulars(&mut self, rows: &[(&str, String)]) -> io::Result<()> {
         let width = rows.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
         for (name, text) in rows.iter().filter(|(_, text)| !text.is_empty()) {
             let name = self.paint(Tone::Faint, &format!("{name:width$}"));
@@ -147,7 +147,7 @@ impl Output<'_> {
 }
 
 /// A table to be: a head, rows, and which columns are numbers.
-pub struct Sheet {
+pub(crate) struct Sheet {
     head: Vec<String>,
     numbers: Vec<bool>,
     rows: Vec<Vec<(Tone, String)>>,
@@ -158,7 +158,7 @@ const STYLE: TableStyle = TableStyle::new().header_separator(LineStyle::none().f
 
 impl Sheet {
     /// A table with these columns. Numbers, right-aligned, are those that begin with '>'.
-    pub fn new(columns: &[&str]) -> Self {
+    pub(crate) fn new(columns: &[&str]) -> Self {
         Self {
             head: columns.iter().map(|name| name.trim_start_matches('>').to_owned()).collect(),
             numbers: columns.iter().map(|name| name.starts_with('>')).collect(),
@@ -167,17 +167,17 @@ impl Sheet {
     }
 
     /// Adds a row of plain texts.
-    pub fn row<T: Into<String>>(&mut self, cells: impl IntoIterator<Item = T>) {
+    pub(crate) fn row<T: Into<String>>(&mut self, cells: impl IntoIterator<Item = T>) {
         self.rows.push(cells.into_iter().map(|text| (Tone::Plain, text.into())).collect());
     }
 
     /// Adds a row of texts with tones.
-    pub fn toned(&mut self, cells: Vec<(Tone, String)>) {
+    pub(crate) fn toned(&mut self, cells: Vec<(Tone, String)>) {
         self.rows.push(cells);
     }
 
     /// Drops those of the named columns that are empty in every row.
-    pub fn drop_if_empty(&mut self, optional: &[&str]) {
+    pub(crate) fn drop_if_empty(&mut self, optional: &[&str]) {
         for at in (0..self.head.len()).rev() {
             let is_empty = self.rows.iter().all(|row| row.get(at).is_none_or(|(_, text)| text.is_empty()));
             if is_empty && optional.contains(&self.head[at].as_str()) {
@@ -206,7 +206,7 @@ impl Sheet {
     }
 
     /// Whether it has no rows.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.rows.is_empty()
     }
 

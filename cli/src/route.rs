@@ -1,7 +1,7 @@
 //! The steps of a route as users write them: machine operations, and outside steps between them.
 
 use crate::display;
-use crate::parse;
+use millpool_messages::Message;
 use millpool_proto::v1::{MachineClass, Operation, Order, PauseRule};
 use millpool_tables::text::{fold, narrow};
 use millpool_tables::values;
@@ -11,8 +11,8 @@ const STEP: &str = "a class and then key=value, e.g. \"five-axis family=F1 setup
 const KEYS: &str = "family=, setup=, run=, lot=, wait=, pause=, tol=, axes=, cert= or splittable";
 
 /// The `class` and `class_name` fields for a class as typed. The server resolves names that are not built in.
-pub fn class(name: &str) -> (MachineClass, String) {
-    match parse::class(name) {
+pub(crate) fn class(name: &str) -> (MachineClass, String) {
+    match values::class(name) {
         Ok(class) => (class, String::new()),
         Err(_) => (MachineClass::Unspecified, name.trim().to_owned()),
     }
@@ -48,17 +48,18 @@ pub fn operation(text: &str) -> Result<Operation, String> {
 
 fn set(step: &mut Operation, word: &str) -> Result<(), String> {
     let (key, value) = word.split_once('=').unwrap_or((word, ""));
-    let bad = |accepted: String| format!("{key} '{value}' is not {accepted}");
+    let bad = |accepted: Message| format!("{key} '{value}' is not {accepted}");
     match fold(key).as_str() {
         "family" => step.setup_family = value.to_owned(),
-        "setup" => step.setup_s = parse::duration_s(value).map_err(bad)?,
+        "setup" => step.setup_s = values::duration_s(value).map_err(bad)?,
         "run" => (step.run_s_per_piece, step.run_ms_per_piece) = run_time(value).map_err(bad)?,
-        "lot" => step.run_s_per_lot = parse::duration_s(value).map_err(bad)?,
-        "wait" => step.wait_s = parse::duration_s(value).map_err(bad)?,
+        "lot" => step.run_s_per_lot = values::duration_s(value).map_err(bad)?,
+        "wait" => step.wait_s = values::duration_s(value).map_err(bad)?,
         "pause" => step.set_pause(values::pause_rule(value).map_err(bad)?),
-        "tol" | "tolerance" => step.tolerance_um = parse::tolerance_um(value).map_err(bad)?,
+        "tol" | "tolerance" => step.tolerance_um = values::tolerance_um(value).map_err(bad)?,
         "axes" => {
-            step.axes_min = values::count(value).map_err(|_| bad("a number of axes, 2 to 9".to_owned()))?
+            step.axes_min =
+                values::count(value).map_err(|_| bad(Message::verbatim("a number of axes, 2 to 9")))?
         }
         "cert" => step.certificates.extend(values::list(value)),
         "splittable" if value.is_empty() => step.splittable = true,
@@ -68,19 +69,19 @@ fn set(step: &mut Operation, word: &str) -> Result<(), String> {
 }
 
 /// A cycle time as `run_s_per_piece` and `run_ms_per_piece`. The latter is 0 for whole seconds.
-pub(crate) fn run_time(text: &str) -> Result<(u32, u32), String> {
+pub(crate) fn run_time(text: &str) -> Result<(u32, u32), Message> {
     let ms = values::duration_ms(text)?;
     Ok((ms.div_ceil(1000), if ms.is_multiple_of(1000) { 0 } else { ms }))
 }
 
 /// Reads `--machines-max`.
-pub fn machines_max(text: &str) -> Result<u32, String> {
+pub(crate) fn machines_max(text: &str) -> Result<u32, Message> {
     const SUB_LOTS_MAX: u32 = 32;
     if ["auto", "as needed", "as-needed", "自动", "按需"].contains(&fold(text).as_str()) {
         return Ok(SUB_LOTS_MAX);
     }
     let count = values::count(&narrow(text)).ok().filter(|count| (1..=SUB_LOTS_MAX).contains(count));
-    count.ok_or_else(|| format!("1 to {SUB_LOTS_MAX}, or auto"))
+    count.ok_or_else(|| Message::verbatim(format!("1 to {SUB_LOTS_MAX}, or auto")))
 }
 
 fn has_run_time(step: &Operation) -> bool {
@@ -100,7 +101,7 @@ fn is_outside(step: &Operation) -> bool {
 }
 
 /// Moves each outside step of the route into the wait after the operation before it, or into the order's first wait.
-pub fn fold_outside_steps(order: &mut Order) -> Result<(), String> {
+pub(crate) fn fold_outside_steps(order: &mut Order) -> Result<(), String> {
     let steps = std::mem::take(&mut order.route);
     let has_steps = !steps.is_empty();
     for step in steps {
@@ -124,7 +125,7 @@ pub fn fold_outside_steps(order: &mut Order) -> Result<(), String> {
 }
 
 /// A wait with the name of its outside step: "2 d heat-treatment". Empty for none.
-pub fn wait_in_words(wait_s: u32, outside_step: &str) -> String {
+pub(crate) fn wait_in_words(wait_s: u32, outside_step: &str) -> String {
     match wait_s {
         0 => outside_step.to_owned(),
         _ => format!("{} {outside_step}", display::duration(wait_s.into())).trim_end().to_owned(),
@@ -132,7 +133,7 @@ pub fn wait_in_words(wait_s: u32, outside_step: &str) -> String {
 }
 
 /// When an operation may pause. Empty if it does not.
-pub fn pause_in_words(step: &Operation) -> &'static str {
+pub(crate) fn pause_in_words(step: &Operation) -> &'static str {
     match step.pause() {
         PauseRule::BetweenPieces => "between pieces",
         PauseRule::Anywhere => "anywhere",
@@ -142,7 +143,7 @@ pub fn pause_in_words(step: &Operation) -> &'static str {
 }
 
 /// A route with one line per step.
-pub fn in_words(order: &Order) -> String {
+pub(crate) fn in_words(order: &Order) -> String {
     let mut lines = vec![wait_in_words(order.wait_before_s, &order.outside_step_before)];
     for step in &order.route {
         let time =

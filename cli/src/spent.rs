@@ -1,9 +1,9 @@
 //! Chart of lent machine time by reported state, as a self-contained SVG with one bar per row.
 
 use crate::display;
-use crate::parse::Clock;
 use crate::svg::{Canvas, escaped, fitting};
 use millpool_proto::v1::{Indicators, MachineState, StateTime};
+use millpool_tables::values::Clock;
 
 const WIDTH: f64 = 1200.0;
 const MARGIN: f64 = 32.0;

@@ -14,9 +14,6 @@ text{font-family:Inter,'Segoe UI','Helvetica Neue',Arial,'DejaVu Sans',sans-seri
 /// A drawing under way. Lengths are in pixels from the upper left corner.
 pub struct Canvas(String);
 
-#[doc(hidden)]
-pub use Canvas as Drawing;
-
 impl Canvas {
     /// A white sheet of this size, with what a screen reader says of it, and definitions.
     pub fn new(label: &str, (width, height): (f64, f64), definitions: &str) -> Self {
@@ -52,7 +49,7 @@ impl Canvas {
     }
 
     /// A rectangle, with whatever else it is.
-    pub fn rect(&mut self, at: (f64, f64), size: (f64, f64), rest: &str) {
+    pub(crate) fn rect(&mut self, at: (f64, f64), size: (f64, f64), rest: &str) {
         let ((x, y), (width, height)) = (at, size);
         self.put(format_args!(
             "<rect x=\"{x:.1}\" y=\"{y:.1}\" width=\"{width:.1}\" height=\"{height:.1}\" {rest}/>"
@@ -67,7 +64,7 @@ impl Canvas {
 }
 
 /// A text of at most so many characters, its end left out where it is longer.
-pub fn fitting(text: &str, room: usize) -> String {
+pub(crate) fn fitting(text: &str, room: usize) -> String {
     match text.chars().count() > room {
         true => text.chars().take(room.saturating_sub(1)).chain(['…']).collect(),
         false => text.to_owned(),
@@ -75,18 +72,7 @@ pub fn fitting(text: &str, room: usize) -> String {
 }
 
 /// A text as XML holds it; control characters, which XML cannot hold, are left out.
-pub fn escaped(text: &str) -> String {
-    let mut safe = String::with_capacity(text.len());
-    for c in text.chars() {
-        match c {
-            '&' => safe.push_str("&amp;"),
-            '<' => safe.push_str("&lt;"),
-            '>' => safe.push_str("&gt;"),
-            '"' => safe.push_str("&quot;"),
-            '\n' => safe.push('\n'),
-            c if c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}') => {}
-            c => safe.push(c),
-        }
-    }
-    safe
+pub(crate) fn escaped(text: &str) -> String {
+    let is_forbidden = |c: char| (c.is_control() && c != '\n') || matches!(c, '\u{fffe}' | '\u{ffff}');
+    quick_xml::escape::escape(text.replace(is_forbidden, "")).into_owned()
 }

@@ -68,7 +68,7 @@ pub fn statement<'a>(
 }
 
 /// Decodes a record, and checks that it is in the log.
-pub fn record(proven: &ProvenRecord, head: &Checkpoint) -> Result<AuditRecord, String> {
+pub(crate) fn record(proven: &ProvenRecord, head: &Checkpoint) -> Result<AuditRecord, String> {
     let record = AuditRecord::decode(proven.record.clone()).map_err(|_| "its record is unreadable")?;
     let slots = match record.account.as_ref().map(Account::kind) {
         Some(AccountKind::Buyer) => 32..64,

@@ -18,7 +18,7 @@ use tonic::transport::Channel;
 use tonic::{Request, Status, Streaming};
 
 /// The largest drawing, in bytes.
-pub const DRAWING_BYTES_MAX: u64 = 100 << 20;
+pub(crate) const DRAWING_BYTES_MAX: u64 = 100 << 20;
 
 /// Size of one message of an upload.
 const PART_BYTES: usize = 256 << 10;
@@ -29,11 +29,11 @@ const DOWNLOADS_MAX: usize = 3;
 
 /// SHA-256 as 64 lower-case hexadecimal digits.
 pub fn sha256(content: &[u8]) -> String {
-    Sha256::digest(content).iter().map(|byte| format!("{byte:02x}")).collect()
+    hex::encode(Sha256::digest(content))
 }
 
 /// Whether `content` has the drawing's length and hash.
-pub fn is_content_of(drawing: &Drawing, content: &[u8]) -> bool {
+pub(crate) fn is_content_of(drawing: &Drawing, content: &[u8]) -> bool {
     content.len() as u64 == drawing.bytes && sha256(content) == drawing.sha256
 }
 

@@ -95,18 +95,23 @@ impl ClientError {
         &self.details.reason
     }
 
+    /// Whether the caller's role may not make the call.
+    pub(crate) fn is_denied(&self) -> bool {
+        self.details.code == Code::PermissionDenied
+    }
+
     /// What the coordinator added to its reason under this key.
     pub fn metadata(&self, key: &str) -> Option<&str> {
         self.details.metadata.get(key).map(String::as_str)
     }
 
     /// The message with its id and arguments, if the coordinator sent them.
-    pub fn typed_message(&self) -> Option<Message> {
+    pub(crate) fn typed_message(&self) -> Option<Message> {
         Message::from_metadata(|key| self.details.metadata.get(key), &self.details.message)
     }
 
     /// Where a watch was refused because its revision is no longer kept: the oldest that is.
-    pub fn compacted_revision(&self) -> Option<u64> {
+    pub(crate) fn compacted_revision(&self) -> Option<u64> {
         if self.details.code != Code::OutOfRange {
             return None;
         }

@@ -1,7 +1,7 @@
 //! A company's event feed, which resumes on another node after a failure.
 
 use super::error::{ClientError, ErrorDetails, ErrorKind};
-use super::retry::{Attempts, Repeat, backoff};
+use super::retry::{Attempts, Repeat, StreamBackoff};
 use super::watch::refused_for_good;
 use super::{ANSWER_BYTES_MAX, Client};
 use millpool_proto::progress::next_message;
@@ -22,15 +22,21 @@ pub struct Events {
     request: WatchEventsRequest,
     /// The open stream, and the index of its endpoint.
     stream: Option<(Streaming<WatchEventsResponse>, usize)>,
-    /// Failures since the last message.
-    failures: u32,
+    /// Follows the failures since the last message.
+    backoff: StreamBackoff,
     was_open: bool,
 }
 
 impl Client {
     /// Follows your company's events after a cursor, in order and without repeats.
     pub fn watch_events(&self, request: WatchEventsRequest) -> Events {
-        Events { client: self.clone(), request, stream: None, failures: 0, was_open: false }
+        Events {
+            client: self.clone(),
+            request,
+            stream: None,
+            backoff: StreamBackoff::default(),
+            was_open: false,
+        }
     }
 }
 
@@ -50,7 +56,7 @@ impl Events {
             let status = match next_message(stream, silence_max).await {
                 Ok(Some(message)) => {
                     self.request.cursor.clone_from(&message.cursor);
-                    self.failures = 0;
+                    self.backoff = StreamBackoff::default();
                     return Ok(message);
                 }
                 Ok(None) => None,
@@ -58,7 +64,7 @@ impl Events {
             };
 
             self.stream = None;
-            self.failures = self.failures.saturating_add(1);
+            self.backoff.note_failure(&self.client);
             if let Some(status) = status.filter(|status| refused_for_good(status.code())) {
                 let endpoint = self.client.endpoints()[at].clone();
                 let details = ErrorDetails { endpoint, attempts: 1, ..ErrorDetails::read(RPC, &status) };
@@ -69,11 +75,7 @@ impl Events {
     }
 
     async fn reopen(&mut self) -> Result<(), ClientError> {
-        if self.failures > 1 {
-            let options = &self.client.shared.options;
-            let pause = self.client.with_random(|random| backoff(options, self.failures, random));
-            tokio::time::sleep(pause).await;
-        }
+        self.backoff.wait().await;
 
         let attempts = Attempts::new(&self.client, RPC, Repeat::Read, None).streaming();
         match attempts.run(self.request.clone(), open).await {
@@ -82,7 +84,7 @@ impl Events {
                 self.was_open = true;
             }
             Err(error) if error.kind == ErrorKind::Refused || !self.was_open => return Err(error),
-            Err(_) => self.failures = self.failures.saturating_add(1),
+            Err(_) => self.backoff.note_failure(&self.client),
         }
         Ok(())
     }

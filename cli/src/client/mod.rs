@@ -2,7 +2,7 @@
 //!
 //! A [`Client`] knows a list of endpoints and prefers one of them. A call goes to the preferred
 //! endpoint; when that one cannot serve it, everybody moves on to the next. Retrying is safe because
-//! every intent carries one request id through all its attempts ([`retry`]); what comes back is the
+//! every intent carries one request id through all its attempts (`retry`); what comes back is the
 //! answer or one [`ClientError`] that says what was tried and why it failed ([`error`]). Watches
 //! survive the death of the node that served them ([`watch`]); a backup is checked as it comes ([`backup`]).
 //!
@@ -43,31 +43,29 @@ mod events;
 pub mod instance;
 mod order_list;
 mod own_work;
-mod preview;
-pub mod retry;
+mod retry;
 mod rpc;
 pub mod watch;
 
 use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
-use std::net::IpAddr;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::sync::Semaphore;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
+use url::{Host, Position, Url};
 
 pub use error::{ClientError, ErrorKind, REQUEST_ID_REUSED};
 pub use events::Events;
-pub use order_list::LIST_ORDERS_MAX;
-pub use rpc::Write;
+pub(crate) use order_list::LIST_ORDERS_MAX;
 pub use watch::{Watch, WatchEvent};
 
 /// Most endpoints that a client accepts.
-pub const ENDPOINTS_MAX: usize = 64;
+const ENDPOINTS_MAX: usize = 64;
 
 /// Largest answer that a client reads, bytes: a plan of a hundred thousand assignments fits.
-pub const ANSWER_BYTES_MAX: usize = 256 << 20;
+pub(crate) const ANSWER_BYTES_MAX: usize = 256 << 20;
 
 /// The longest that a host may take to let a client connect: one that is off never does.
 const CONNECT_MAX: Duration = Duration::from_secs(1);
@@ -105,9 +103,9 @@ pub struct ClientOptions {
     pub deadline: Duration,
     /// Most attempts at one call; 1 never retries. The deadline counts too.
     pub attempts_max: u32,
-    /// Pause before the second attempt, before jitter; it doubles from there.
+    /// Longest pause before the second attempt; it doubles from there. Jitter shortens a pause by up to half.
     pub backoff_min: Duration,
-    /// Longest pause between attempts, before jitter.
+    /// Longest pause between attempts.
     pub backoff_max: Duration,
     /// A watch that hears nothing for this long is taken to be cut. Coordinators speak at least every
     /// 15 seconds.
@@ -300,11 +298,28 @@ impl std::fmt::Debug for Client {
     }
 }
 
-/// Whether a `host:port` is on this host, by its name: nothing is looked up.
-fn is_loopback(host_port: &str) -> bool {
-    let host = host_port.rsplit_once(':').map_or(host_port, |(host, _)| host);
-    let literal = host.trim_start_matches('[').trim_end_matches(']');
-    host.eq_ignore_ascii_case("localhost") || literal.parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback())
+/// Reads `host:port`, which may follow `http://` or `https://`.
+fn host_and_port(address: &str) -> Option<(Host, u16)> {
+    let bare =
+        address.strip_prefix("https://").or_else(|| address.strip_prefix("http://")).unwrap_or(address);
+    // This scheme has no default port, so `Url` keeps 80 and 443.
+    let url = Url::parse(&format!("tcp://{}", bare.trim_end_matches('/'))).ok()?;
+
+    let has_more = !url[Position::BeforeUsername..Position::BeforeHost].is_empty()
+        || !url[Position::AfterPort..].is_empty();
+    if has_more {
+        return None;
+    }
+    Some((Host::parse(url.host_str()?).ok()?, url.port()?))
+}
+
+/// Whether a host is this one, by its name: nothing is looked up.
+fn is_loopback(host: &Host) -> bool {
+    match host {
+        Host::Domain(name) => name == "localhost",
+        Host::Ipv4(address) => address.is_loopback(),
+        Host::Ipv6(address) => address.is_loopback(),
+    }
 }
 
 fn authorization(token: &str) -> Result<MetadataValue<Ascii>, ClientError> {
@@ -317,20 +332,15 @@ fn authorization(token: &str) -> Result<MetadataValue<Ascii>, ClientError> {
 /// A channel that connects on first use.
 fn channel(address: &str, options: &ClientOptions) -> Result<Channel, ClientError> {
     let bad = |accepted: &str| ClientError::usage("endpoint", address, accepted);
-    let bare = address.strip_prefix("https://").or_else(|| address.strip_prefix("http://"));
     if address.starts_with("https://") && options.tls.is_none() {
         return Err(bad("https:// only with a CA certificate (--ca FILE)"));
     }
-    let host_port = bare.unwrap_or(address).trim_end_matches('/');
-    if !host_port.rsplit_once(':').is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok())
-    {
-        return Err(bad("host:port"));
-    }
-    if options.token.is_some() && options.tls.is_none() && !is_loopback(host_port) {
+    let (host, port) = host_and_port(address).ok_or_else(|| bad("host:port"))?;
+    if options.token.is_some() && options.tls.is_none() && !is_loopback(&host) {
         return Err(bad(TOKEN_ACCEPTED));
     }
     let scheme = if options.tls.is_some() { "https" } else { "http" };
-    let mut endpoint = Endpoint::from_shared(format!("{scheme}://{host_port}"))
+    let mut endpoint = Endpoint::from_shared(format!("{scheme}://{host}:{port}"))
         .map_err(|_| bad("host:port"))?
         .connect_timeout(CONNECT_MAX)
         .tcp_nodelay(true)

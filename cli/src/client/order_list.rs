@@ -4,7 +4,7 @@ use super::{Client, ClientError};
 use millpool_proto::v1::{GetOrderListRequest, OrderList, OrderListRow, OrderListStatus, Page};
 
 /// Most orders of one list.
-pub const LIST_ORDERS_MAX: usize = 5000;
+pub(crate) const LIST_ORDERS_MAX: usize = 5000;
 /// How long the server holds a poll of a list that is still running.
 const POLL_MS: u32 = 500;
 const PAGE_ROWS: u32 = 1000;
@@ -27,7 +27,7 @@ impl Client {
     }
 
     /// All rows of a list, in the order of its request.
-    pub async fn order_list_rows(&self, list_id: &str) -> Result<Vec<OrderListRow>, ClientError> {
+    pub(crate) async fn order_list_rows(&self, list_id: &str) -> Result<Vec<OrderListRow>, ClientError> {
         let (mut rows, mut token) = (Vec::new(), String::new());
         loop {
             let page = Some(Page { size: PAGE_ROWS, token });

@@ -6,8 +6,9 @@
 
 use super::error::{ClientError, ErrorDetails, ErrorKind, OUTCOME_UNKNOWN};
 use super::{Client, ClientOptions};
+use backon::{BackoffBuilder as _, ExponentialBackoff, ExponentialBuilder};
 use millpool_proto::progress::Progress;
-use rand::{RngExt as _, rngs::StdRng};
+use rand::RngExt as _;
 use std::error::Error as _;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -89,12 +90,45 @@ fn never_connected(mut error: &(dyn std::error::Error + 'static)) -> bool {
     }
 }
 
-/// The pause before attempt number `attempts + 1`: exponential, with full jitter above a quarter, so
-/// that clients that failed together do not come back together.
-pub(crate) fn backoff(options: &ClientOptions, attempts: u32, random: &mut StdRng) -> Duration {
-    let doublings = attempts.saturating_sub(1).min(16);
-    let ceiling = options.backoff_min.saturating_mul(1 << doublings).min(options.backoff_max);
-    ceiling.mul_f64(random.random_range(0.25..=1.0))
+/// Endless pauses that double up to their limit. Jitter keeps clients that failed together from coming back together.
+fn pauses(options: &ClientOptions, seed: u64) -> ExponentialBackoff {
+    // The jitter adds up to as much again.
+    ExponentialBuilder::new()
+        .with_min_delay(options.backoff_min / 2)
+        .with_max_delay(options.backoff_max / 2)
+        .without_max_times()
+        .with_jitter()
+        .with_jitter_seed(seed)
+        .build()
+}
+
+impl Client {
+    /// Pauses for one series of failures. The jitter follows the client's seed, so that a simulation replays.
+    fn pauses(&self) -> ExponentialBackoff {
+        pauses(&self.shared.options, self.with_random(|random| random.random()))
+    }
+}
+
+/// The pause before a stream is opened again: none after its first failure, and longer after each further one.
+#[derive(Default)]
+pub(super) struct StreamBackoff {
+    pauses: Option<ExponentialBackoff>,
+    pause: Option<Duration>,
+}
+
+impl StreamBackoff {
+    pub(super) fn note_failure(&mut self, client: &Client) {
+        match &mut self.pauses {
+            Some(pauses) => self.pause = pauses.next(),
+            None => self.pauses = Some(client.pauses()),
+        }
+    }
+
+    pub(super) async fn wait(&self) {
+        if let Some(pause) = self.pause {
+            tokio::time::sleep(pause).await;
+        }
+    }
 }
 
 /// One call with its attempts.
@@ -115,6 +149,10 @@ pub(crate) struct Attempts<'a> {
     transfer_spent: Duration,
     /// An attempt's time counts from its last progress.
     progress: Progress,
+    /// None until an attempt fails.
+    pauses: Option<ExponentialBackoff>,
+    /// The latest endpoint that said why it cannot serve, and what it said.
+    explained: Option<(usize, Box<ErrorDetails>)>,
 }
 
 impl<'a> Attempts<'a> {
@@ -136,6 +174,8 @@ impl<'a> Attempts<'a> {
             transfer_time: Duration::ZERO,
             transfer_spent: Duration::ZERO,
             progress: Progress::default(),
+            pauses: None,
+            explained: None,
         }
     }
 
@@ -211,7 +251,8 @@ impl<'a> Attempts<'a> {
             }
         };
         let options = &self.client.shared.options;
-        let own = self.client.with_random(|random| backoff(options, self.count, random));
+        let own =
+            self.pauses.get_or_insert_with(|| self.client.pauses()).next().unwrap_or(options.backoff_max);
         let pause = match verdict {
             Verdict::Pause(asked) => asked + own,
             // The next endpoint may be well: the first round over all of them does not wait.
@@ -221,7 +262,18 @@ impl<'a> Attempts<'a> {
         };
         let in_time = pause + ATTEMPT_MIN < self.left();
         if again && in_time && self.count < options.attempts_max {
+            if verdict == Verdict::ElsewhereNotDone && !details.reason.is_empty() {
+                self.explained = Some((at, Box::new(details)));
+            }
             return Ok(pause);
+        }
+
+        // A node that is down, as in a rolling upgrade, must not hide the cause that another one gave.
+        if let Some((at, cause)) = self.explained.take()
+            && !self.unknown
+            && status.source().is_some_and(never_connected)
+        {
+            return Err(self.failed(ErrorKind::Unavailable, at, *cause));
         }
         let kind = if self.unknown { ErrorKind::OutcomeUnknown } else { ErrorKind::Unavailable };
         Err(self.failed(kind, at, details))
@@ -264,7 +316,6 @@ impl<'a> Attempts<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use rand::SeedableRng as _;
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio::net::{TcpListener, TcpStream};
     use tonic_types::{ErrorDetails as Told, StatusExt as _};
@@ -420,11 +471,14 @@ mod tests {
     #[test]
     fn pauses_grow_up_to_their_limit_and_are_jittered() {
         let options = ClientOptions::default();
-        let mut random = StdRng::seed_from_u64(7);
-        for attempts in 1..40 {
-            let ceiling = (options.backoff_min * (1 << (attempts - 1).min(16))).min(options.backoff_max);
-            let pause = backoff(&options, attempts, &mut random);
-            assert!(pause <= ceiling && pause >= ceiling / 4, "attempt {attempts}: {pause:?}");
+        let drawn = |seed| pauses(&options, seed).take(40).collect::<Vec<_>>();
+
+        for (doublings, pause) in drawn(7).into_iter().enumerate() {
+            let ceiling = (options.backoff_min * (1 << doublings.min(16))).min(options.backoff_max);
+            assert!(pause <= ceiling && pause >= ceiling / 2, "pause {doublings}: {pause:?}");
         }
+        assert_eq!(drawn(7).len(), 40);
+        assert_eq!(drawn(7), drawn(7));
+        assert_ne!(drawn(7), drawn(8));
     }
 }

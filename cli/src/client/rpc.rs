@@ -14,7 +14,7 @@ use prost::{Message as _, bytes::Bytes};
 use tonic::codegen::http::uri::PathAndQuery;
 
 /// A request with a request id.
-pub trait Write: Clone {
+trait Write: Clone {
     /// The id by which repetitions are known.
     fn request_id_mut(&mut self) -> &mut String;
 }
@@ -296,10 +296,6 @@ methods! {
     read get_promise_history GetPromiseHistory(GetPromiseHistoryRequest) -> GetPromiseHistoryResponse;
     /// Members' won and lost hours.
     read get_lost_hours GetLostHours(GetLostHoursRequest) -> GetLostHoursResponse;
-    /// A rough price range for a part that is cut from solid.
-    read get_indication GetIndication(GetIndicationRequest) -> GetIndicationResponse;
-    /// Indications against booked answers and measured times.
-    read get_indication_accuracy GetIndicationAccuracy(GetIndicationAccuracyRequest) -> GetIndicationAccuracyResponse;
     /// Plan history and refused demand.
     read get_insights GetInsights(GetInsightsRequest) -> GetInsightsResponse;
     /// The plan against first come, first served.

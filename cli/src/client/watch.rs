@@ -7,7 +7,7 @@
 
 use super::Client;
 use super::error::{ClientError, ErrorDetails, ErrorKind};
-use super::retry::{Attempts, Repeat, backoff};
+use super::retry::{Attempts, Repeat, StreamBackoff};
 use millpool_proto::progress::next_message;
 use std::future::Future;
 use tonic::transport::Channel;
@@ -63,15 +63,15 @@ pub struct Watch<Q: Follow> {
     request: Q,
     /// The open stream and the endpoint that serves it.
     stream: Option<(Streaming<Q::Answer>, usize)>,
-    /// Endings since the last message, which lengthen the pause before the next opening.
-    endings: u32,
+    /// Follows the failures since the last message.
+    backoff: StreamBackoff,
     /// A stream was open once: from then on the watch does not give up.
     established: bool,
 }
 
 impl<Q: Follow> Watch<Q> {
     pub(crate) fn new(client: Client, request: Q) -> Self {
-        Self { client, request, stream: None, endings: 0, established: false }
+        Self { client, request, stream: None, backoff: StreamBackoff::default(), established: false }
     }
 
     /// The next event.
@@ -103,7 +103,7 @@ impl<Q: Follow> Watch<Q> {
             Err(status) => status,
         };
         self.stream = None;
-        self.endings += 1;
+        self.backoff.note_failure(&self.client);
         let error = self.error(at, &status);
         if let Some(compacted) = error.compacted_revision() {
             return Ok(self.anew(compacted));
@@ -116,11 +116,8 @@ impl<Q: Follow> Watch<Q> {
     }
 
     async fn reopen(&mut self) -> Result<WatchEvent<Q::Answer>, ClientError> {
-        if self.endings > 1 {
-            let options = &self.client.shared.options;
-            let pause = self.client.with_random(|random| backoff(options, self.endings, random));
-            tokio::time::sleep(pause).await;
-        }
+        self.backoff.wait().await;
+
         let attempts = Attempts::new(&self.client, Q::RPC, Repeat::Read, None).streaming();
         match attempts.run(self.request.clone(), Q::open).await {
             Ok(open) if self.established => {
@@ -133,7 +130,7 @@ impl<Q: Follow> Watch<Q> {
                 self.read(open).await
             }
             Err(error) => {
-                self.endings += 1;
+                self.backoff.note_failure(&self.client);
                 if let Some(compacted) = error.compacted_revision() {
                     return Ok(self.anew(compacted));
                 }
@@ -147,7 +144,7 @@ impl<Q: Follow> Watch<Q> {
 
     /// The next revision to ask for lies behind one that was seen whole.
     fn seen(&mut self, answer: &Q::Answer) {
-        self.endings = 0;
+        self.backoff = StreamBackoff::default();
         let revision = Q::revision(answer);
         let start = self.request.start_revision_mut();
         if revision > 0 && !Q::continued(answer) {

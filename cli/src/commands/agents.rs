@@ -6,9 +6,9 @@ use crate::client::Client;
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Tone};
-use crate::parse::Clock;
 use millpool_locales::Translator;
 use millpool_proto::v1::{AgentState, ListAgentsRequest, PlantAgent};
+use millpool_tables::values::Clock;
 use std::time::Duration;
 
 /// Only the leader knows the agents, and a node waits 5 s for one.

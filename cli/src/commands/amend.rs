@@ -8,13 +8,13 @@ use super::repeat::RepeatArgs;
 use super::{Context, machine_names};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::{self, Clock, When, flag};
 use crate::{display, json, route};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     AmendBookingRequest, Booking, GetBookingRequest, Objective, ResolveShortDeliveryRequest,
     ShortDeliveryChoice, Terms,
 };
+use millpool_tables::values::{self, Clock, When, flag};
 
 /// Change a booking's order and get a new promise; if refused, the old promise stands.
 #[derive(Args, Debug)]
@@ -32,11 +32,11 @@ Examples:
   millpool amend b000042 --quantity 600 --machines-max auto --by +40d --at-most 40000
   millpool amend b000042 --op 'lathe run=6m' --op 'heat-treatment wait=2d' --op 'grinder run=3m'"
 )]
-pub struct AmendArgs {
+pub(crate) struct AmendArgs {
     /// The booking, e.g. b000042
     booking: String,
     /// Show the result without changing anything
-    #[arg(long, alias = "preview")]
+    #[arg(long)]
     dry_run: bool,
     /// The order as you read it, from 'millpool show --json | jq .booking.order'; refuse if it has changed since
     #[arg(long, value_name = "FILE")]
@@ -56,10 +56,10 @@ pub struct AmendArgs {
     #[arg(long, value_name = "TIME", value_parser = flag(When::read), help_heading = "Terms")]
     by: Option<When>,
     /// Amend only if the new total price is at most this, in CNY
-    #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen), help_heading = "Terms")]
+    #[arg(long, value_name = "MONEY", value_parser = flag(values::some_money_fen), help_heading = "Terms")]
     at_most: Option<i64>,
     /// Accept a fee of up to this for machine time that the change frees, in CNY; --dry-run shows it
-    #[arg(long, value_name = "MONEY", value_parser = flag(parse::money_fen), help_heading = "Terms")]
+    #[arg(long, value_name = "MONEY", value_parser = flag(values::money_fen), help_heading = "Terms")]
     fee_at_most: Option<i64>,
     #[command(flatten)]
     repeat: RepeatArgs,
@@ -73,7 +73,7 @@ fn request(context: &Context<'_>, repeat: &RepeatArgs, dry_run: bool) -> (String
 }
 
 /// Runs `amend`.
-pub async fn amend(args: &AmendArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn amend(args: &AmendArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let ((request_id, clock), client) = (request(context, &args.repeat, args.dry_run), context.client()?);
     let files = DrawingFiles::check(&args.order_details.drawings)?;
     let booking_id = args.booking.clone();
@@ -122,7 +122,6 @@ pub async fn amend(args: &AmendArgs, context: &mut Context<'_>) -> Result<(), Fa
             .notice("This change has a fee. See it with --dry-run, and accept it with --fee-at-most.")?;
     }
     let answer = answer?;
-    details::warn_if_dropped(&order, answer.booking.as_ref(), &mut context.output)?;
     let machines = machine_names::for_table(context).await;
     context.output.answer("AmendBookingResponse", &answer, |output| {
         let after = answer.booking.clone().unwrap_or_default();
@@ -195,7 +194,7 @@ fn how_to_apply(after: &Booking, fee_fen: i64, output: &mut Output) -> Result<()
 
 /// What a buyer does about a short delivery.
 #[derive(Subcommand, Debug)]
-pub enum DeliveryCommand {
+pub(crate) enum DeliveryCommand {
     /// Accept the good pieces and pay only for those
     Accept(DeliveryArgs),
     /// Have the missing pieces remade within the promised price
@@ -204,18 +203,18 @@ pub enum DeliveryCommand {
 
 /// A booking that was delivered short.
 #[derive(Args, Debug)]
-pub struct DeliveryArgs {
+pub(crate) struct DeliveryArgs {
     /// The booking, e.g. b000042
     booking: String,
     /// Show the result without changing anything
-    #[arg(long, alias = "preview")]
+    #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
     repeat: RepeatArgs,
 }
 
 /// Runs `delivery`.
-pub async fn delivery(command: &DeliveryCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn delivery(command: &DeliveryCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     let (args, choice) = match command {
         DeliveryCommand::Accept(args) => (args, ShortDeliveryChoice::Accept),
         DeliveryCommand::Remake(args) => (args, ShortDeliveryChoice::Remake),

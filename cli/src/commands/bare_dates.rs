@@ -2,8 +2,8 @@
 
 use super::plant_time::Period;
 use crate::display;
-use crate::parse::{Clock, When};
 use clap::ArgMatches;
+use millpool_tables::values::{Clock, When};
 
 /// One notice for each such flag. `clock` has the zone in which the command read its times.
 pub(crate) fn notices(matches: &ArgMatches, clock: &Clock) -> Vec<String> {

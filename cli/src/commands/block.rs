@@ -22,7 +22,7 @@ Examples:
   millpool block --plant maple mon..wed --accept-disturbance
   millpool block maple-mill-1 sun --undo"
 )]
-pub struct BlockArgs {
+pub(crate) struct BlockArgs {
     /// The machines' names or ids, followed by the periods to block
     #[arg(required = true, value_name = "MACHINE|WHEN")]
     words: Vec<String>,
@@ -36,7 +36,7 @@ pub struct BlockArgs {
     #[arg(long, conflicts_with = "reason")]
     undo: bool,
     /// Show what would be displaced without changing anything
-    #[arg(long, alias = "preview")]
+    #[arg(long)]
     dry_run: bool,
     /// Proceed even if booked work is displaced
     #[arg(long)]
@@ -46,7 +46,7 @@ pub struct BlockArgs {
 }
 
 /// Runs `block`.
-pub async fn run(args: &BlockArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(args: &BlockArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let client = context.client()?;
     let plants = Plants::fetch(&client, context).await?;
     let (plant, machine_ids, periods) = targets(args, &plants)?;

@@ -10,7 +10,6 @@ use crate::client::Client;
 use crate::failure::Failure;
 use crate::json;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::{self, Clock, When, flag};
 use crate::{display, route};
 use clap::{Args, ValueEnum};
 use millpool_proto::v1::{
@@ -18,6 +17,7 @@ use millpool_proto::v1::{
     GetBookingRequest, ListBookingsRequest, ListBookingsResponse, Machine, Objective, Option as Choice,
     Order, Page, Price, PriceLine, QuoteResponse, Terms,
 };
+use millpool_tables::values::{self, Clock, When, flag};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 
@@ -36,7 +36,7 @@ Examples:
   millpool quote --order bracket.toml --save quote.json
   millpool book --quote quote.json --option 2 --hold 2h
   millpool confirm b000042")]
-pub struct BookArgs {
+pub(crate) struct BookArgs {
     #[command(flatten)]
     order: OrderFlags,
     /// A quote saved by 'millpool quote --save'
@@ -59,10 +59,10 @@ pub struct BookArgs {
     #[arg(long, value_name = "TIME", value_parser = flag(When::read), help_heading = "Terms")]
     by: Option<When>,
     /// Book only if the price is at most this, in CNY
-    #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen), help_heading = "Terms")]
+    #[arg(long, value_name = "MONEY", value_parser = flag(values::some_money_fen), help_heading = "Terms")]
     at_most: Option<i64>,
     /// Hold the capacity for this long (at most 1d) instead of confirming; work starts after the hold period
-    #[arg(long, value_name = "DURATION", value_parser = flag(parse::some_duration_s), help_heading = "Terms")]
+    #[arg(long, value_name = "DURATION", value_parser = flag(values::some_duration_s), help_heading = "Terms")]
     hold: Option<u32>,
     /// Refuse the order if you already have a booking with its reference
     #[arg(long, help_heading = "Terms")]
@@ -74,7 +74,7 @@ pub struct BookArgs {
 }
 
 /// Books.
-pub async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let (request_id, clock) = context.request(&args.repeat);
     let (mut order, option, saved_drawings) = match (&args.quote, args.option) {
         (Some(path), number) => kept_quote(path, number, objective(args), &clock)?,
@@ -95,13 +95,10 @@ pub async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Fail
     let given = &args.order_details.drawings;
     let files = DrawingFiles::check(if given.is_empty() { &saved_drawings } else { given })?;
     let client = context.client()?;
-    if args.unique_reference {
-        references::check_supported(&client).await?;
-    }
     files.upload(&mut order, &client).await?;
     let request = BookRequest {
         request_id,
-        order: Some(order.clone()),
+        order: Some(order),
         terms: Some(terms),
         option,
         hold_s: args.hold.unwrap_or(0),
@@ -109,7 +106,6 @@ pub async fn book(args: &BookArgs, context: &mut Context<'_>) -> Result<(), Fail
         ..BookRequest::default()
     };
     let booked = client.book(request).await?;
-    details::warn_if_dropped(&order, booked.booking.as_ref(), &mut context.output)?;
     let machines = machine_names::for_table(context).await;
     context.output.answer("BookResponse", &booked, |output| {
         print(booked.booking.as_ref(), &machines, output)?;
@@ -192,7 +188,7 @@ fn terms(args: &BookArgs, option: Option<&Choice>, clock: &Clock) -> Result<Term
 
 /// Confirm a held booking.
 #[derive(Args, Debug)]
-pub struct ConfirmArgs {
+pub(crate) struct ConfirmArgs {
     /// The held booking, e.g. b000042
     booking: String,
     #[command(flatten)]
@@ -200,7 +196,7 @@ pub struct ConfirmArgs {
 }
 
 /// Confirms.
-pub async fn confirm(args: &ConfirmArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn confirm(args: &ConfirmArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let (request_id, _) = context.request(&args.repeat);
     let request = ConfirmBookingRequest { request_id, booking_id: args.booking.clone() };
     let answer = context.client()?.confirm_booking(request).await?;
@@ -212,7 +208,7 @@ pub async fn confirm(args: &ConfirmArgs, context: &mut Context<'_>) -> Result<()
 
 /// Show a booking with its promise, operations, details and disturbances.
 #[derive(Args, Debug)]
-pub struct ShowArgs {
+pub(crate) struct ShowArgs {
     /// The booking, e.g. b000042
     #[arg(required_unless_present = "reference")]
     booking: Option<String>,
@@ -222,7 +218,7 @@ pub struct ShowArgs {
 }
 
 /// Shows one booking.
-pub async fn show(args: &ShowArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn show(args: &ShowArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let id = match &args.reference {
         Some(reference) => references::booking_id(reference, context).await?,
         None => args.booking.clone().unwrap_or_default(),
@@ -243,21 +239,21 @@ pub async fn show(args: &ShowArgs, context: &mut Context<'_>) -> Result<(), Fail
 /// Work that is due may already have started, and an offline plant may start it up to a day early. Only an operator can
 /// cancel such work, or work in progress.
 #[derive(Args, Debug)]
-pub struct CancelArgs {
+pub(crate) struct CancelArgs {
     /// The booking, e.g. b000042
     booking: String,
     /// Reason, at most 200 characters; it is not stored with the booking
     #[arg(long, value_name = "TEXT", default_value = "")]
     reason: String,
     /// Show what cancelling would cost now without changing anything
-    #[arg(long, alias = "preview")]
+    #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
     repeat: RepeatArgs,
 }
 
 /// Cancels.
-pub async fn cancel(args: &CancelArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn cancel(args: &CancelArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     if args.dry_run {
         return consequences::of_cancelling(&args.booking, context).await;
     }
@@ -285,7 +281,7 @@ enum Status {
 /// List bookings.
 #[derive(Args, Debug)]
 #[command(after_help = "--json output is written page by page, and is complete only if the exit code is 0.")]
-pub struct ListArgs {
+pub(crate) struct ListArgs {
     /// Only bookings with this status
     #[arg(long, value_enum)]
     status: Option<Status>,
@@ -303,11 +299,8 @@ pub struct ListArgs {
 }
 
 /// Lists bookings.
-pub async fn list(args: &ListArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn list(args: &ListArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let (client, output) = (context.client()?, &mut context.output);
-    if args.reference.is_some() {
-        references::check_supported(&client).await?;
-    }
     if output.json {
         return list_json(args, &client, output).await;
     }
@@ -449,7 +442,7 @@ fn delivered(booking: &Booking) -> String {
 }
 
 /// A booking's status in words, and the tone that it calls for.
-pub fn status(booking: &Booking) -> (Tone, String) {
+pub(crate) fn status(booking: &Booking) -> (Tone, String) {
     let words = display::booking_status(booking.status());
     if booking.late_s > 0 {
         return (Tone::Bad, format!("{words}, {}", display::late(booking.late_s)));

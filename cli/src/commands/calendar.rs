@@ -1,20 +1,20 @@
 //! `millpool calendar`: a plant's shifts, and the holidays and make-up workdays of a plant, a buyer or the alliance.
 
 use super::Context;
-use super::holidays::{self, Owner, as_calendar};
+use super::holidays::{Owner, OwnerArgs, as_calendar};
 use super::plant_time::{self, DISTURBANCE_HINT, Period, Plants, WOULD_DISTURB};
 use super::repeat::RepeatArgs;
 use crate::client::{Client, ClientError};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
-use crate::parse::{self, Clock, flag};
 use clap::{Args, Subcommand};
 use jiff::civil;
 use millpool_proto::v1::{
     Calendar, CalendarDay, DisturbedOperation, GetCalendarRequest, GetCalendarResponse, PutCalendarRequest,
     Shift,
 };
+use millpool_tables::values::{self, Clock, flag};
 use std::collections::BTreeMap;
 
 /// Most days in one range of dates.
@@ -23,23 +23,20 @@ const WEEKDAYS: [&str; 7] = ["Monday", "Tuesday", "Wednesday", "Thursday", "Frid
 
 /// A plant's shifts, holidays and make-up workdays.
 #[derive(Subcommand, Debug)]
-pub enum CalendarCommand {
+pub(crate) enum CalendarCommand {
     /// Show a plant's shifts, holidays, make-up workdays and blocked time
-    #[command(args = holidays::flags(), mut_arg("plant", holidays::unless_flagged))]
-    Show {
-        /// The plant
-        #[arg(long, value_name = "PLANT")]
-        plant: String,
-    },
+    Show(OwnerArgs),
     /// Replace the plant's weekly shifts, which apply to standing offers that have no shifts of their own
     #[command(after_help = "\
 Example:
   millpool calendar set --plant maple --shift 'mon-fri 08:00-12:00' --shift 'mon-fri 13:00-17:00'")]
     Set {
+        /// The plant
+        #[arg(long, value_name = "PLANT")]
+        plant: String,
         /// A weekly shift in the plant's time zone, e.g. 'mon-fri 08:00-17:00'
-        #[arg(long = "shift", required = true, value_name = "DAYS HOURS", value_parser = flag(parse::shift))]
+        #[arg(long = "shift", required = true, value_name = "DAYS HOURS", value_parser = flag(values::shift))]
         shifts: Vec<Shift>,
-        /// Which calendar, and how
         #[command(flatten)]
         change: ChangeArgs,
     },
@@ -52,13 +49,11 @@ Plants and buyers inherit the alliance's days, and can add, change or undo any o
 Example:
   millpool calendar holiday --alliance 2027-02-05..2027-02-13 --name 春节
   millpool calendar holiday --plant maple 2027-02-12 --undo")]
-    #[command(args = holidays::flags(), mut_arg("plant", holidays::unless_flagged))]
     Holiday(DaysArgs),
     /// Add make-up workdays, which use the shifts of another weekday
     #[command(after_help = "\
 Example:
   millpool calendar workday --plant maple 2027-02-14 --as fri")]
-    #[command(args = holidays::flags(), mut_arg("plant", holidays::unless_flagged))]
     Workday {
         /// The weekday whose shifts apply
         #[arg(long = "as", value_name = "WEEKDAY", default_value = "mon", value_parser = flag(weekday))]
@@ -69,14 +64,11 @@ Example:
     },
 }
 
-/// Which calendar to change, and how.
+/// How a calendar is changed.
 #[derive(Args, Debug)]
-pub struct ChangeArgs {
-    /// The plant
-    #[arg(long, value_name = "PLANT")]
-    plant: String,
+pub(crate) struct ChangeArgs {
     /// Show the result and what would be displaced without changing anything
-    #[arg(long, alias = "preview")]
+    #[arg(long)]
     dry_run: bool,
     /// Proceed even if booked work is displaced
     #[arg(long)]
@@ -87,7 +79,7 @@ pub struct ChangeArgs {
 
 /// Days to add or remove.
 #[derive(Args, Debug)]
-pub struct DaysArgs {
+pub(crate) struct DaysArgs {
     /// A date, or FIRST..LAST, in the plant's time zone
     #[arg(required = true, value_name = "DATE", value_parser = flag(dates))]
     dates: Vec<Period>,
@@ -98,11 +90,13 @@ pub struct DaysArgs {
     #[arg(long, conflicts_with = "name")]
     undo: bool,
     #[command(flatten)]
+    whose: OwnerArgs,
+    #[command(flatten)]
     change: ChangeArgs,
 }
 
 fn weekday(text: &str) -> Result<u32, String> {
-    match parse::shift(&format!("{} 00:00-24:00", text.trim())).map(|shift| shift.weekdays).as_deref() {
+    match values::shift(&format!("{} 00:00-24:00", text.trim())).map(|shift| shift.weekdays).as_deref() {
         Ok([day]) => Ok(*day),
         _ => Err("one weekday, e.g. mon or fri".to_owned()),
     }
@@ -115,46 +109,44 @@ fn dates(text: &str) -> Result<Period, String> {
     })
 }
 
-/// Runs `calendar` for a plant.
-pub async fn run(command: &CalendarCommand, context: &mut Context<'_>) -> Result<(), Failure> {
-    run_for(command, None, context).await
-}
-
-/// Runs `calendar` for the alliance or a buyer, or with None for a plant.
-pub(crate) async fn run_for(
-    command: &CalendarCommand,
-    owner: Option<Owner>,
-    context: &mut Context<'_>,
-) -> Result<(), Failure> {
-    let (days, works_as) = match (command, &owner) {
-        (CalendarCommand::Show { .. }, Some(owner)) => {
-            let answer = owner.get(&context.client()?).await?;
-            let days = as_calendar(answer.holidays.clone()).days;
-            return context.output.answer("GetHolidaysResponse", &answer, |output| {
-                show_holidays(owner, &days, &answer.alliance_days, output)
-            });
-        }
-        (CalendarCommand::Show { plant }, None) => {
-            let (answer, zone) = get(&context.client()?, plant, context).await?;
-            let calendar = answer.calendar.clone().unwrap_or_default();
-            return context.output.answer("GetCalendarResponse", &answer, |output| {
-                show(&calendar, &answer.alliance_days, &zone, output)
-            });
-        }
-        (CalendarCommand::Set { shifts, change }, _) => {
+/// Runs `calendar`.
+pub(crate) async fn run(command: &CalendarCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+    match command {
+        CalendarCommand::Show(whose) => fetch_and_show(whose, context).await,
+        CalendarCommand::Set { plant, shifts, change } => {
             let set = |calendar: &mut Calendar, _: &Clock| {
                 calendar.shifts = shifts.clone();
                 Ok(())
             };
-            return put(change, context, set).await;
+            put(plant, change, context, set).await
         }
-        (CalendarCommand::Holiday(days), _) => (days, 0),
-        (CalendarCommand::Workday { works_as, days }, _) => (days, *works_as),
-    };
-    let change = |calendar: &mut Calendar, clock: &Clock| mark(calendar, days, works_as, clock);
-    match owner {
-        Some(owner) => put_holidays(&owner, &days.change, context, change).await,
-        None => put(&days.change, context, change).await,
+        CalendarCommand::Holiday(days) => put_days(days, 0, context).await,
+        CalendarCommand::Workday { works_as, days } => put_days(days, *works_as, context).await,
+    }
+}
+
+async fn fetch_and_show(whose: &OwnerArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let client = context.client()?;
+    if let Some(owner) = whose.owner() {
+        let answer = owner.get(&client).await?;
+        let days = as_calendar(answer.holidays.clone()).days;
+        return context.output.answer("GetHolidaysResponse", &answer, |output| {
+            show_holidays(&owner, &days, &answer.alliance_days, output)
+        });
+    }
+
+    let (answer, zone) = get(&client, whose.plant_id(), context).await?;
+    let calendar = answer.calendar.clone().unwrap_or_default();
+    context.output.answer("GetCalendarResponse", &answer, |output| {
+        show(&calendar, &answer.alliance_days, &zone, output)
+    })
+}
+
+async fn put_days(args: &DaysArgs, works_as: u32, context: &mut Context<'_>) -> Result<(), Failure> {
+    let change = |calendar: &mut Calendar, clock: &Clock| mark(calendar, args, works_as, clock);
+    match args.whose.owner() {
+        Some(owner) => put_holidays(&owner, &args.change, context, change).await,
+        None => put(args.whose.plant_id(), &args.change, context, change).await,
     }
 }
 
@@ -215,12 +207,13 @@ fn conclude(
 }
 
 async fn put(
+    plant: &str,
     args: &ChangeArgs,
     context: &mut Context<'_>,
     change: impl FnOnce(&mut Calendar, &Clock) -> Result<(), String>,
 ) -> Result<(), Failure> {
     let client = context.client()?;
-    let (found, zone) = get(&client, &args.plant, context).await?;
+    let (found, zone) = get(&client, plant, context).await?;
     let (request, is_unchanged) = request(args, &found.calendar.unwrap_or_default(), context, change)?;
     let answer = hinted(super::impact::put_calendar(&client, request).await, &mut context.output)?;
     context.output.answer("PutCalendarResponse", &answer, |output| {
@@ -250,7 +243,7 @@ async fn put_holidays(
 fn mark(calendar: &mut Calendar, args: &DaysArgs, works_as: u32, clock: &Clock) -> Result<(), String> {
     let mut days: BTreeMap<String, CalendarDay> =
         calendar.days.drain(..).map(|day| (day.date.clone(), day)).collect();
-    let today = plant_time::date(clock.now_s(), clock)?;
+    let today = plant_time::date(clock.now_s(), clock).map_err(|why| why.to_string())?;
     for period in &args.dates {
         let dates =
             period.dates(clock.now_s(), clock).map_err(|accepted| format!("DATE: expected {accepted}"))?;

@@ -13,9 +13,8 @@ use millpool_tables::values::list;
 
 /// The catalogue's commands.
 #[derive(Subcommand, Debug)]
-pub enum CatalogueCommand {
+pub(crate) enum CatalogueCommand {
     /// List the catalogue
-    #[command(alias = "list")]
     Show {
         /// Only this kind
         kind: Option<Kind>,
@@ -36,15 +35,12 @@ Examples:
 
 /// A section of the catalogue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Kind {
+pub(crate) enum Kind {
     /// Machine classes
-    #[value(alias = "classes")]
     Class,
     /// Material groups and grades
-    #[value(alias = "materials")]
     Material,
     /// Outside steps
-    #[value(aliases = ["steps", "outside-step", "outside-steps"])]
     Step,
 }
 
@@ -68,7 +64,7 @@ impl Kind {
 
 /// One entry.
 #[derive(Args, Debug)]
-pub struct EntryArgs {
+pub(crate) struct EntryArgs {
     /// The kind of entry
     kind: Kind,
     /// The entry's id or an alias
@@ -79,11 +75,11 @@ pub struct EntryArgs {
 
 /// What to add.
 #[derive(Args, Debug)]
-pub struct AddArgs {
+pub(crate) struct AddArgs {
     #[command(flatten)]
     entry: EntryArgs,
     /// Aliases for the entry; repeatable
-    #[arg(long, value_name = "NAME,...", alias = "aliases")]
+    #[arg(long, value_name = "NAME,...")]
     alias: Vec<String>,
     /// The material group that it belongs to, e.g. aluminium; '' for none
     #[arg(long, value_name = "NAME")]
@@ -91,7 +87,7 @@ pub struct AddArgs {
 }
 
 /// Runs `catalogue`.
-pub async fn run(command: &CatalogueCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(command: &CatalogueCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     match command {
         CatalogueCommand::Show { kind, find } => show(*kind, &key(find), context).await,
         CatalogueCommand::Add(args) => edit(&args.entry, context, |entries| Ok(add(args, entries))).await,

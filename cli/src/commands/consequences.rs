@@ -6,7 +6,7 @@ use crate::display::{self, amount, money};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use crate::route;
-use millpool_proto::v1::{AccountKind, Consequence, Fulfilment, GetChargesRequest, GetFulfilmentRequest};
+use millpool_proto::v1::{AccountKind, Consequence, Fulfilment, GetFulfilmentRequest};
 use millpool_tables::billing::kinds;
 use millpool_tables::write::Language;
 
@@ -52,30 +52,16 @@ fn print_one(consequence: &Consequence, output: &mut Output) -> Result<(), Failu
 
 /// Runs `cancel --dry-run`.
 pub(crate) async fn of_cancelling(booking_id: &str, context: &mut Context<'_>) -> Result<(), Failure> {
-    let (client, booking_id) = (context.client()?, booking_id.to_owned());
     let request = GetFulfilmentRequest {
-        booking_id: booking_id.clone(),
+        booking_id: booking_id.to_owned(),
         preview_cancellation: true,
         ..Default::default()
     };
-    let response = client.get_fulfilment(request).await?;
-    // An older coordinator ignores the preview, which must not pass for a free cancellation.
-    let fee_fen = match response.consequences.is_empty() && !context.output.json {
-        true => {
-            let charges = client.get_charges(GetChargesRequest { booking_id, consistency: None }).await;
-            charges.map_or(0, |charges| charges.cancellation_fee_fen)
-        }
-        false => 0,
-    };
+    let response = context.client()?.get_fulfilment(request).await?;
+
     context.output.answer("GetFulfilmentResponse", &response, |output| {
         response.fulfilment.iter().try_for_each(|booking| print_heading(booking, output))?;
-        match fee_fen {
-            0 => print(&response.consequences, output),
-            fen => {
-                Ok(output
-                    .line(format!("\nCancelling now would cost {}.\n\n{NOTHING_CHANGED}", money(fen)))?)
-            }
-        }
+        print(&response.consequences, output)
     })
 }
 

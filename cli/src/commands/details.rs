@@ -6,7 +6,7 @@ use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, printable};
 use clap::Args;
-use millpool_proto::v1::{Booking, Drawing, Order};
+use millpool_proto::v1::{Drawing, Order};
 use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
@@ -20,7 +20,7 @@ const EXTENSIONS: [&str; 12] =
     ["pdf", "step", "stp", "dxf", "png", "jpg", "jpeg", "gif", "webp", "bmp", "tif", "tiff"];
 const PROGRAM_EXTENSIONS: [&str; 14] =
     ["nc", "cnc", "ngc", "tap", "gcode", "mpf", "spf", "eia", "min", "ptp", "prg", "ncc", "h", "txt"];
-/// The types that it stores without reading them, from storage format 18 on.
+/// The types that it stores without reading them.
 const OPAQUE_EXTENSIONS: [&str; 25] = [
     "dwg",
     "igs",
@@ -257,31 +257,6 @@ pub(super) fn print(order: &Order, output: &mut Output) -> Result<(), Failure> {
     if !rows.is_empty() {
         output.line("\nDetails")?;
         output.particulars(&rows)?;
-    }
-    Ok(())
-}
-
-/// Warns if details were sent and the booking has none: an older coordinator ignores the field.
-pub(super) fn warn_if_dropped(
-    sent: &Order,
-    booking: Option<&Booking>,
-    output: &mut Output,
-) -> io::Result<()> {
-    let has_details = |order: &Order| fields(order).iter().any(|(_, text)| !text.is_empty());
-    let stored = booking.and_then(|booking| booking.order.as_ref());
-    let has_options =
-        |order: &Order| super::order_options::fields(order).iter().any(|(_, text)| !text.is_empty());
-    let has_supplies = |order: &Order| !display::supplies(order.supplies, None).is_empty();
-    let is_ignored = |stored: &Order| {
-        (has_options(sent) && !has_options(stored)) || (has_supplies(sent) && !has_supplies(stored))
-    };
-    if stored.is_some_and(is_ignored) {
-        output.notice("warning: the coordinator ignored the choices of material, delivery and companies. Upgrade it, then use 'millpool amend'.")?;
-    }
-    if has_details(sent) && stored.is_some_and(|stored| !has_details(stored)) {
-        output.notice(
-            "warning: the coordinator did not store the contact, address or note. Upgrade it, then use 'millpool amend'.",
-        )?;
     }
     Ok(())
 }

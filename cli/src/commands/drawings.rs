@@ -21,7 +21,7 @@ const STEM_BYTES_MAX: usize = 200;
 
 /// The commands for drawings.
 #[derive(Subcommand, Debug)]
-pub enum DrawingsCommand {
+pub(crate) enum DrawingsCommand {
     /// Download a booking's drawings (the buyer and the assigned plants only)
     #[command(after_help = "\
 Each file is verified against its SHA-256 before it is written. Existing files are never overwritten; one that already \
@@ -35,7 +35,7 @@ Examples:
 
 /// The arguments of `drawings get`.
 #[derive(Args, Debug)]
-pub struct GetArgs {
+pub(crate) struct GetArgs {
     /// The booking, e.g. b000042, or an enquiry
     booking: String,
     /// Only the drawing with this file name [default: all]
@@ -49,7 +49,7 @@ pub struct GetArgs {
 }
 
 /// Runs `drawings`.
-pub async fn run(command: &DrawingsCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(command: &DrawingsCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     let DrawingsCommand::Get(args) = command;
     let (client, output) = (context.client()?, &mut context.output);
     let mut drawings = list(&client, &args.booking).await?;

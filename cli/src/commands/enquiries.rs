@@ -8,10 +8,10 @@ use super::{Context, booking, machine_names, parts, quote};
 use crate::client::{Client, ErrorKind};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, printable};
-use crate::parse::{self, When, flag};
 use crate::{display, route};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{self, AnswerEnquiryRequest, AskedPlant, Enquiry, EnquiryStage, Order, PauseRule};
+use millpool_tables::values::{self, When, flag};
 use std::collections::BTreeSet;
 
 #[derive(Subcommand, Debug)]
@@ -116,25 +116,25 @@ pub(crate) struct AnswerArgs {
     #[arg(long = "op", value_name = "STEP", required_unless_present_any = ["lead_days", "dry_run"], value_parser = route::operation)]
     operations: Vec<v1::Operation>,
     /// A one-off cost such as a fixture, in CNY
-    #[arg(long, value_name = "MONEY", requires = "reason", value_parser = flag(parse::money_fen))]
+    #[arg(long, value_name = "MONEY", requires = "reason", value_parser = flag(values::money_fen))]
     one_off: Option<i64>,
     /// A fixed price for each good piece, in CNY with VAT; supplies come on top
-    #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen))]
+    #[arg(long, value_name = "MONEY", value_parser = flag(values::some_money_fen))]
     per_piece: Option<i64>,
     /// How many days the fixed price holds, up to 14
     #[arg(long, value_name = "DAYS", requires = "per_piece")]
     valid_days: Option<u32>,
     /// The material of one piece in CNY, in place of your price list's
-    #[arg(long, value_name = "MONEY", requires = "per_piece", value_parser = flag(parse::money_fen))]
+    #[arg(long, value_name = "MONEY", requires = "per_piece", value_parser = flag(values::money_fen))]
     material_per_piece: Option<i64>,
     /// Delivery in CNY, in place of your price list's
-    #[arg(long, value_name = "MONEY", requires = "per_piece", value_parser = flag(parse::money_fen))]
+    #[arg(long, value_name = "MONEY", requires = "per_piece", value_parser = flag(values::money_fen))]
     delivery: Option<i64>,
     /// The blank in mm, such as 60x40x20 or Φ50x200; needed if the buyer gave none
     #[arg(long, value_name = "XxYxZ", requires = "mass")]
     size: Option<String>,
     /// The blank's mass, such as 3kg
-    #[arg(long, value_parser = flag(parse::mass_g))]
+    #[arg(long, value_parser = flag(values::mass_g))]
     mass: Option<u64>,
     /// Insist on a price or a lead time that was questioned
     #[arg(long)]
@@ -158,7 +158,7 @@ pub(crate) struct BookAnswerArgs {
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     by: Option<When>,
     /// Book only if the price with the one-off cost is at most this, in CNY
-    #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen))]
+    #[arg(long, value_name = "MONEY", value_parser = flag(values::some_money_fen))]
     at_most: Option<i64>,
 }
 
@@ -285,8 +285,8 @@ fn answer(args: &AnswerArgs) -> Result<AnswerEnquiryRequest, Failure> {
     let prices = v1::PriceList { materials: Vec::from_iter(material), delivery, ..Default::default() };
 
     Ok(AnswerEnquiryRequest {
-        size: size.map(parse::workpiece).transpose().map_err(|error| format!("--size: {error}"))?,
-        diameter_mm: size.map_or(0, parse::diameter_mm),
+        size: size.map(values::workpiece).transpose().map_err(|error| format!("--size: {error}"))?,
+        diameter_mm: size.map_or(0, values::diameter_mm),
         mass_g: args.mass.unwrap_or(0),
         prices: (prices != v1::PriceList::default()).then_some(prices),
         valid_days: args.valid_days.unwrap_or(0),

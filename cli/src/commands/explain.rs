@@ -15,7 +15,7 @@ use millpool_proto::v1::{ExplainRequest, ExplainResponse};
 Examples:
   millpool explain b000042
   millpool explain --order bracket.toml --due tomorrow")]
-pub struct ExplainArgs {
+pub(crate) struct ExplainArgs {
     /// The booking, e.g. b000042; or describe an order
     #[arg(conflicts_with_all = ["OrderArgs", "OptionArgs"])]
     booking: Option<String>,
@@ -24,7 +24,7 @@ pub struct ExplainArgs {
 }
 
 /// Runs it.
-pub async fn run(args: &ExplainArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(args: &ExplainArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let request = match &args.booking {
         Some(booking_id) => ExplainRequest { booking_id: booking_id.clone(), order: None },
         None => {

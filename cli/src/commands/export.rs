@@ -21,7 +21,7 @@ const ALL: LimitArgs = LimitArgs { limit: 0 };
 #[derive(Args, Debug)]
 #[command(after_help = "Examples:\n  millpool export bookings bookings.xlsx --lang zh\n  \
                         millpool export plan dispatch.csv --plant maple")]
-pub struct ExportArgs {
+pub(crate) struct ExportArgs {
     /// The list to export
     what: List,
     #[command(flatten)]
@@ -40,7 +40,6 @@ enum List {
     /// Offers
     Offers,
     /// The dispatch list: all operations, own steps and changeovers by machine and start
-    #[value(alias = "dispatch")]
     Plan,
     /// Your own orders with their completion dates
     OwnOrders,
@@ -49,7 +48,7 @@ enum List {
 /// Write an example spreadsheet to fill in and import.
 #[derive(Args, Debug)]
 #[command(after_help = "Example:\n  millpool template orders orders.xlsx --lang zh")]
-pub struct TemplateArgs {
+pub(crate) struct TemplateArgs {
     /// The kind of spreadsheet
     what: Template,
     #[command(flatten)]
@@ -121,7 +120,7 @@ impl Target {
 }
 
 /// Runs `template`.
-pub fn template(args: &TemplateArgs, output: &mut Output) -> Result<(), Failure> {
+pub(crate) fn template(args: &TemplateArgs, output: &mut Output) -> Result<(), Failure> {
     let language = args.target.lang.into();
     let table = match args.what {
         Template::Machines => templates::machines(language),
@@ -138,7 +137,7 @@ pub fn template(args: &TemplateArgs, output: &mut Output) -> Result<(), Failure>
 }
 
 /// Runs `export`.
-pub async fn run(args: &ExportArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(args: &ExportArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     args.target.format(&context.output)?;
     if matches!(args.what, List::OwnOrders) {
         let named = Some(args.plant.as_str()).filter(|id| !id.is_empty());
@@ -170,14 +169,10 @@ pub async fn run(args: &ExportArgs, context: &mut Context<'_>) -> Result<(), Fai
     args.target.save(&table, true, &mut context.output)
 }
 
-/// A list that only adds details is empty for a role that may not read it, and on a coordinator that lacks it.
+/// A list that only adds details is empty for a role that may not read it.
 pub(super) fn or_none<T>(list: Result<Vec<T>, Failure>) -> Result<Vec<T>, Failure> {
     match list {
-        Err(Failure::Client(error))
-            if matches!(error.details.code, tonic::Code::PermissionDenied | tonic::Code::Unimplemented) =>
-        {
-            Ok(Vec::new())
-        }
+        Err(Failure::Client(error)) if error.is_denied() => Ok(Vec::new()),
         list => list,
     }
 }

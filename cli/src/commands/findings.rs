@@ -1,30 +1,24 @@
 //! Findings as text, for `doctor`, `status` and `todo`.
 
-use crate::client::{Client, ClientError};
+use crate::client::Client;
 use crate::output::{Output, Tone};
 use millpool_locales::Translator;
 use millpool_messages::{List, msg, printable};
 use millpool_proto::v1::{Finding, FindingLevel, FindingSubject, ListFindingsRequest, TypedMessage};
 use std::io;
 use std::time::Duration;
-use tonic::Code;
 
 /// A node waits 3 s for the others.
 const PATIENCE: Duration = Duration::from_secs(8);
 
-/// The warnings and errors of all nodes. There are none for a caller who may not read them, or from an earlier release.
+/// The warnings and errors of all nodes. There are none for a caller who may not read them.
 pub(super) async fn known(client: &Client, output: &mut Output<'_>) -> io::Result<Vec<Finding>> {
     match client.with_patience(PATIENCE, PATIENCE).list_findings(ListFindingsRequest {}).await {
         Ok(response) => return Ok(response.findings),
-        Err(error) if is_not_offered(&error) => {}
+        Err(error) if error.is_denied() => {}
         Err(error) => output.notice(format!("The warnings could not be read: {error}"))?,
     }
     Ok(Vec::new())
-}
-
-/// Whether the caller's role or the node's release lacks the RPC.
-pub(super) fn is_not_offered(error: &ClientError) -> bool {
-    matches!(error.details.code, Code::PermissionDenied | Code::Unimplemented)
 }
 
 /// A text in the reader's language, on one line.

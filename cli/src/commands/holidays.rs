@@ -1,32 +1,39 @@
 //! `--alliance` and `--buyer`: the calendar commands for holidays that belong to no plant.
 
-use super::Context;
 use crate::client::{Client, ClientError};
-use crate::failure::Failure;
-use clap::{Arg, ArgMatches, arg};
+use clap::Args;
+use clap::builder::NonEmptyStringValueParser;
 use millpool_proto::v1::{
     Calendar, GetHolidaysRequest, GetHolidaysResponse, Holidays, PutCalendarRequest, PutHolidaysRequest,
     PutHolidaysResponse,
 };
 
-/// The flags that replace `--plant`. They are not fields, because the commands' types are released.
-pub(super) fn flags() -> [Arg; 2] {
-    [
-        arg!(--alliance "The alliance's days, which all plants and buyers inherit")
-            .conflicts_with_all(["plant", "buyer"]),
-        arg!(--buyer <BUYER> "A buyer's days, which count for its deadlines")
-            .value_parser(clap::builder::NonEmptyStringValueParser::new())
-            .conflicts_with("plant"),
-    ]
+/// Whose calendar a command means.
+#[derive(Args, Debug)]
+#[group(required = true, multiple = false)]
+pub(crate) struct OwnerArgs {
+    /// The plant
+    #[arg(long, value_name = "PLANT")]
+    plant: Option<String>,
+    /// The alliance's days, which all plants and buyers inherit
+    #[arg(long)]
+    alliance: bool,
+    /// A buyer's days, which count for its deadlines
+    #[arg(long, value_name = "BUYER", value_parser = NonEmptyStringValueParser::new())]
+    buyer: Option<String>,
 }
 
-/// Makes `--plant` optional beside [`flags`].
-pub(super) fn unless_flagged(plant: Arg) -> Arg {
-    plant
-        .required(false)
-        .default_value("")
-        .hide_default_value(true)
-        .required_unless_present_any(["alliance", "buyer"])
+impl OwnerArgs {
+    /// The alliance or the buyer; None for a plant.
+    pub(super) fn owner(&self) -> Option<Owner> {
+        (self.alliance || self.buyer.is_some())
+            .then(|| Owner { buyer_id: self.buyer.clone().unwrap_or_default() })
+    }
+
+    /// Empty for the alliance or a buyer.
+    pub(super) fn plant_id(&self) -> &str {
+        self.plant.as_deref().unwrap_or_default()
+    }
 }
 
 /// The alliance, or a buyer.
@@ -37,22 +44,6 @@ pub(crate) struct Owner {
 }
 
 impl Owner {
-    /// The owner that the [`flags`] of the invocation name, if any. `grammar` has accepted it.
-    pub(crate) fn of_invocation(
-        grammar: clap::Command,
-        context: &Context<'_>,
-    ) -> Result<Option<Owner>, Failure> {
-        let all = grammar.try_get_matches_from(&context.invocation).map_err(|error| error.to_string())?;
-        Ok(all.subcommand().and_then(|(_, group)| Owner::named(group.subcommand()?.1)))
-    }
-
-    /// The owner that the [`flags`] of a command name, if any.
-    pub(super) fn named(flags: &ArgMatches) -> Option<Owner> {
-        let alliance = matches!(flags.try_get_one("alliance"), Ok(Some(&true))).then(String::new);
-        let buyer = flags.try_get_one::<String>("buyer").ok().flatten().cloned();
-        alliance.or(buyer).map(|buyer_id| Owner { buyer_id })
-    }
-
     pub(super) fn is_alliance(&self) -> bool {
         self.buyer_id.is_empty()
     }

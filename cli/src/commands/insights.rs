@@ -1,7 +1,6 @@
 //! `millpool insights`, and the forecast under `millpool show`.
 
 use super::Context;
-use super::status::gap;
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
@@ -68,7 +67,7 @@ pub(crate) async fn run(command: &InsightsCommand, context: &mut Context<'_>) ->
     }
 }
 
-/// Adds a booking's forecast, if it has one. An older coordinator has none.
+/// Adds a booking's forecast, if it has one.
 pub(super) async fn print_forecast(booking: &str, context: &mut Context<'_>) -> Result<(), Failure> {
     if context.output.json {
         return Ok(());
@@ -248,7 +247,7 @@ fn plans(found: &v1::GetInsightsResponse, output: &mut Output) -> Result<(), Fai
             cost,
             lowered,
             bound,
-            gap(run.cost_fen, run.bound_fen),
+            display::gap(run.cost_fen, run.bound_fen),
             run.moved.to_string(),
         ]);
     }

@@ -4,6 +4,7 @@ use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, printable};
 use clap::{Args, ValueEnum};
+use millpool_messages::Message;
 use millpool_parts::nc::{self, Dialect, Estimate, MachineKind, Reading};
 use millpool_parts::step::{self, Model};
 use millpool_parts::{FILE_BYTES_MAX, File, Progress, Warning, check_length};
@@ -33,10 +34,10 @@ pub(crate) struct InspectArgs {
     #[arg(long, value_enum)]
     machine: Option<Kind>,
     /// The control that the program is written for [default: guessed from the program]
-    #[arg(long, value_enum, ignore_case = true, alias = "dialect")]
+    #[arg(long, value_enum, ignore_case = true)]
     control: Option<Control>,
     /// The unit of the program's coordinates [default: mm, with a warning if that is unlikely]
-    #[arg(long, value_enum, ignore_case = true, alias = "units")]
+    #[arg(long, value_enum, ignore_case = true)]
     unit: Option<Unit>,
     /// Calibrate with another program and its measured cycle time on the same machine; repeat for more
     #[arg(long, value_name = "FILE=TIME", value_parser = measurement)]
@@ -58,10 +59,8 @@ enum Kind {
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum Control {
     /// Also Haas, Mazak EIA and other compatible controls
-    #[value(aliases = ["iso", "haas"])]
     Fanuc,
     Gsk,
-    #[value(alias = "hnc")]
     Huazhong,
     /// Also Mach and Grbl
     Linuxcnc,
@@ -98,10 +97,11 @@ fn number(text: &str, least: f64, most: f64) -> Result<f64, String> {
         .ok_or_else(|| format!("a number from {least} to {most}"))
 }
 
-fn measurement(text: &str) -> Result<(PathBuf, u32), String> {
-    let (file, time) = text.rsplit_once('=').ok_or("a file and its time, e.g. cover.nc=80s")?;
+fn measurement(text: &str) -> Result<(PathBuf, u32), Message> {
+    let (file, time) =
+        text.rsplit_once('=').ok_or_else(|| Message::verbatim("a file and its time, e.g. cover.nc=80s"))?;
     match values::duration_ms(time)? {
-        0 => Err("a time above zero".to_owned()),
+        0 => Err(Message::verbatim("a time above zero")),
         ms => Ok((file.into(), ms)),
     }
 }
@@ -141,7 +141,7 @@ pub(crate) fn run(args: &InspectArgs, output: &mut Output) -> Result<(), Failure
     let library = args.subprograms.iter().map(|path| read(path)).collect::<Result<Vec<_>, _>>()?;
     let reading = args.reading()?;
     let mut estimate = |path: &Path, file: &File| {
-        with_progress(output, |progress| nc::estimate_as(file, &library, reading, progress))
+        with_progress(output, |progress| nc::estimate(file, &library, reading, progress))
             .map_err(|why| invalid(path, why))
     };
     let (mut program, mut runs) = (estimate(&args.file, &file)?, Vec::new());

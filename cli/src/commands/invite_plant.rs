@@ -3,19 +3,19 @@
 use super::Context;
 use crate::display;
 use crate::failure::Failure;
-use crate::parse::{self, flag};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 use clap::Args;
 use millpool_proto::v1::{CreateJoinTokenRequest, JoinToken};
+use millpool_tables::values::{self, flag};
 use prost::Message as _;
 
 /// The plant, and the life of its token.
 #[derive(Args, Debug)]
-pub struct InvitePlantArgs {
+pub(crate) struct InvitePlantArgs {
     /// The plant; it needs at least one machine
     plant: String,
     /// How long the token is valid, at most 30d
-    #[arg(long, value_name = "DURATION", default_value = "1d", value_parser = flag(parse::duration_s))]
+    #[arg(long, value_name = "DURATION", default_value = "1d", value_parser = flag(values::duration_s))]
     valid: u32,
     /// The coordinators as the plant reaches them [default: the nodes' public addresses]
     #[arg(long, value_name = "HOST:PORT,...", value_delimiter = ',')]
@@ -23,7 +23,7 @@ pub struct InvitePlantArgs {
 }
 
 /// Runs `plants invite`.
-pub async fn invite(args: &InvitePlantArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn invite(args: &InvitePlantArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let tls = context.connection.options(&context.environment)?.tls.ok_or_else(|| {
         "a join token needs TLS; set --ca, or use 'millpool principals put PLANT --role agent' without TLS".to_owned()
     })?;

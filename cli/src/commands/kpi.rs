@@ -4,13 +4,13 @@ use super::{Context, save};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::{self, When, flag};
 use crate::spent;
 use clap::{Args, ValueEnum};
 use jiff::ToSpan as _;
 use millpool_proto::v1::{
     GetIndicatorsRequest, IndicatorGrain, IndicatorGroup, Indicators, Machine, MachineState, StateTime,
 };
+use millpool_tables::values::{self, When, flag};
 use std::path::PathBuf;
 
 /// Show machine utilisation, OEE and the other ISO 22400-2 indicators.
@@ -39,7 +39,7 @@ Examples:
   millpool kpi --machine maple-mill-1 --each shift --last 2d
   millpool kpi --by machine --last 30d --svg month.svg
   millpool kpi --by machine --each day --last 30d --csv > month.csv")]
-pub struct KpiArgs {
+pub(crate) struct KpiArgs {
     /// Only this member's machines
     #[arg(long, value_name = "MEMBER", default_value = "")]
     member: String,
@@ -56,7 +56,7 @@ pub struct KpiArgs {
     #[arg(long, value_enum, value_name = "GRAIN")]
     each: Option<Each>,
     /// Length of the period, ending now
-    #[arg(long, value_name = "DURATION", value_parser = flag(parse::duration_s), default_value = "7d", conflicts_with_all = ["from", "until"])]
+    #[arg(long, value_name = "DURATION", value_parser = flag(values::duration_s), default_value = "7d", conflicts_with_all = ["from", "until"])]
     last: u32,
     /// Start of the period; a weekday means the most recent one
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
@@ -88,7 +88,7 @@ enum Each {
 }
 
 /// Runs it.
-pub async fn run(args: &KpiArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(args: &KpiArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let request = request(args, context).await?;
     let answer = context.client()?.get_indicators(request).await?;
     let machines = match args.by {

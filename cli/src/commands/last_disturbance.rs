@@ -2,8 +2,8 @@
 
 use crate::display;
 use crate::output::{Output, Sheet};
-use crate::parse::Clock;
 use millpool_proto::v1::{DisturbanceKind, LastDisturbance, Machine, MovedStep, PlannedStart};
+use millpool_tables::values::Clock;
 use std::io;
 
 const ROWS_MAX: usize = 10;

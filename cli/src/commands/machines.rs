@@ -6,7 +6,6 @@ use super::put::{PutArgs, from_full_file, lacks, set};
 use crate::client::Client;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::{self, Clock, flag};
 use crate::{display, route};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
@@ -14,12 +13,12 @@ use millpool_proto::v1::{
     MachineState, PowerModel, PutMachineRequest, PutMachineResponse, Size,
 };
 use millpool_tables::text::narrow;
-use millpool_tables::values;
+use millpool_tables::values::{self, Clock, flag};
 use std::collections::BTreeSet;
 
 /// The machines of the plants.
 #[derive(Subcommand, Debug)]
-pub enum MachinesCommand {
+pub(crate) enum MachinesCommand {
     /// List machines
     List(ListMachinesArgs),
     /// Create or update a machine
@@ -38,7 +37,7 @@ Examples:
 
 /// Which machines.
 #[derive(Args, Debug)]
-pub struct ListMachinesArgs {
+pub(crate) struct ListMachinesArgs {
     /// Only machines of this plant
     #[arg(long, value_name = "PLANT", default_value = "")]
     plant: String,
@@ -51,7 +50,7 @@ pub struct ListMachinesArgs {
 
 /// A machine, as flags.
 #[derive(Args, Debug)]
-pub struct PutMachineArgs {
+pub(crate) struct PutMachineArgs {
     /// Machine id: lower-case letters, digits and dashes. An existing machine's name also works
     #[arg(required_unless_present = "file")]
     id: Option<String>,
@@ -71,13 +70,13 @@ pub struct PutMachineArgs {
     #[arg(long, value_name = "N", value_parser = flag(values::count))]
     axes: Option<u32>,
     /// Work envelope, mm, e.g. 500x450x400
-    #[arg(long, value_name = "XxYxZ", value_parser = flag(parse::size))]
+    #[arg(long, value_name = "XxYxZ", value_parser = flag(values::size))]
     envelope: Option<Size>,
     /// Maximum workpiece mass, e.g. 300kg
-    #[arg(long, value_name = "MASS", value_parser = flag(parse::mass_g))]
+    #[arg(long, value_name = "MASS", value_parser = flag(values::mass_g))]
     mass_max: Option<u64>,
     /// Finest achievable tolerance, µm
-    #[arg(long, value_name = "UM", value_parser = flag(parse::tolerance_um))]
+    #[arg(long, value_name = "UM", value_parser = flag(values::tolerance_um))]
     tolerance: Option<u32>,
     /// Materials it can process; replaces the whole list
     #[arg(long, value_name = "NAME,...")]
@@ -93,16 +92,16 @@ pub struct PutMachineArgs {
     #[arg(long = "changeover", value_name = "FROM>TO=DURATION", value_parser = flag(changeover))]
     changeovers: Vec<Changeover>,
     /// Default changeover time between two different families
-    #[arg(long, value_name = "DURATION", value_parser = flag(parse::duration_s))]
+    #[arg(long, value_name = "DURATION", value_parser = flag(values::duration_s))]
     changeover_default: Option<u32>,
     /// Setup family at registration; afterwards it follows the machine's work
     #[arg(long, value_name = "NAME")]
     initial_family: Option<String>,
     /// Processing rate, CNY per hour
-    #[arg(long, value_name = "MONEY", value_parser = flag(parse::money_fen))]
+    #[arg(long, value_name = "MONEY", value_parser = flag(values::money_fen))]
     rate: Option<i64>,
     /// Setup rate, CNY per hour
-    #[arg(long, value_name = "MONEY", value_parser = flag(parse::money_fen))]
+    #[arg(long, value_name = "MONEY", value_parser = flag(values::money_fen))]
     setup_rate: Option<i64>,
     /// Speed relative to the standard run time, in thousandths (1000 is standard)
     #[arg(long, value_name = "PERMILLE", value_parser = flag(values::count))]
@@ -118,7 +117,7 @@ fn changeover(text: &str) -> Result<Changeover, String> {
     let read = || {
         let (families, time) = text.split_once('=')?;
         let (from, to) = families.split_once('>')?;
-        let seconds = parse::duration_s(time).ok()?;
+        let seconds = values::duration_s(time).ok()?;
         Some(Changeover { from: from.trim().to_owned(), to: to.trim().to_owned(), seconds })
     };
     read().ok_or_else(|| "FROM>TO=DURATION, e.g. 'F1>F2=45m'".to_owned())
@@ -135,7 +134,7 @@ fn power(text: &str) -> Result<PowerModel, String> {
 }
 
 /// Runs `machines`.
-pub async fn run(command: &MachinesCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(command: &MachinesCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     let client = context.client()?;
     match command {
         MachinesCommand::List(args) => {

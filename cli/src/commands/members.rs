@@ -3,21 +3,21 @@
 use super::invite_plant::{InvitePlantArgs, invite};
 use super::pages::{LimitArgs, gather, notice_rest};
 use super::put::{PutArgs, from_file, lacks, set};
-use super::{Context, agents, findings, json_of, json_of_all};
+use super::{Context, agents, json_of, json_of_all};
 use crate::client::Client;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::Clock;
 use clap::{Args, Subcommand};
 use millpool_locales::Locale;
 use millpool_proto::v1::{
     ListMembersRequest, ListMembersResponse, ListPlantsRequest, ListPlantsResponse, Member, Plant,
     PlantAgent, PutMemberRequest, PutMemberResponse, PutPlantRequest, PutPlantResponse,
 };
+use millpool_tables::values::Clock;
 
 /// The members of the alliance.
 #[derive(Subcommand, Debug)]
-pub enum MembersCommand {
+pub(crate) enum MembersCommand {
     /// List members
     List(LimitArgs),
     /// Create or update a member
@@ -29,7 +29,7 @@ pub enum MembersCommand {
 
 /// A member, as flags.
 #[derive(Args, Debug)]
-pub struct PutMemberArgs {
+pub(crate) struct PutMemberArgs {
     /// Id: lower-case letters, digits and dashes
     #[arg(required_unless_present = "file")]
     id: Option<String>,
@@ -41,7 +41,7 @@ pub struct PutMemberArgs {
 }
 
 /// Runs `members`.
-pub async fn members(command: &MembersCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn members(command: &MembersCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     let client = context.client()?;
     match command {
         MembersCommand::List(limit) => {
@@ -116,7 +116,7 @@ fn show_members(members: &[Member], output: &mut Output) -> Result<(), Failure> 
 
 /// The plants of the members.
 #[derive(Subcommand, Debug)]
-pub enum PlantsCommand {
+pub(crate) enum PlantsCommand {
     /// List plants, with each agent's state, last contact, version and faults
     List(ListPlantsArgs),
     /// Create or update a plant
@@ -128,13 +128,6 @@ Example:
     /// Create a single-use token with which the plant's agent joins
     #[command(after_help = "Example:\n  millpool plants invite yubei-2 --valid 3d")]
     Invite(InvitePlantArgs),
-}
-
-/// All subcommands of `plants`. [`PlantsCommand`] is public, so it cannot gain a variant.
-#[derive(Subcommand, Debug)]
-pub(crate) enum PlantsOrShow {
-    #[command(flatten)]
-    Plants(Box<PlantsCommand>),
     /// Show a plant's page: its machines, certificates, supplies and record
     Show {
         /// The plant
@@ -142,20 +135,9 @@ pub(crate) enum PlantsOrShow {
     },
 }
 
-pub(crate) async fn plants_or_show(
-    locale: Locale,
-    command: &PlantsOrShow,
-    context: &mut Context<'_>,
-) -> Result<(), Failure> {
-    match command {
-        PlantsOrShow::Plants(command) => plants_in(locale, command, context).await,
-        PlantsOrShow::Show { plant } => super::plant_profile::show(plant, context).await,
-    }
-}
-
 /// Which plants.
 #[derive(Args, Debug)]
-pub struct ListPlantsArgs {
+pub(crate) struct ListPlantsArgs {
     /// Only plants of this member
     #[arg(long, value_name = "MEMBER", default_value = "")]
     member: String,
@@ -165,7 +147,7 @@ pub struct ListPlantsArgs {
 
 /// A plant, as flags.
 #[derive(Args, Debug)]
-pub struct PutPlantArgs {
+pub(crate) struct PutPlantArgs {
     /// Id: lower-case letters, digits and dashes
     #[arg(required_unless_present = "file")]
     id: Option<String>,
@@ -191,15 +173,10 @@ pub struct PutPlantArgs {
     put: PutArgs,
 }
 
-/// Runs `plants`.
-pub async fn plants(command: &PlantsCommand, context: &mut Context<'_>) -> Result<(), Failure> {
-    plants_in(Locale::English, command, context).await
-}
-
-/// The same, with the agents' faults in this language.
-async fn plants_in(
-    locale: Locale,
+/// Runs `plants`. The agents' faults are shown in `locale`.
+pub(crate) async fn plants(
     command: &PlantsCommand,
+    locale: Locale,
     context: &mut Context<'_>,
 ) -> Result<(), Failure> {
     let client = context.client()?;
@@ -208,7 +185,7 @@ async fn plants_in(
             let all = list_plants(&client, &args.member, args.limit).await?;
             let mut agents = match agents::list(&client, &args.member).await {
                 Ok(agents) => agents,
-                Err(Failure::Client(error)) if findings::is_not_offered(&error) => Vec::new(),
+                Err(Failure::Client(error)) if error.is_denied() => Vec::new(),
                 Err(error) => {
                     context.output.notice(format!("The agents could not be read: {error}"))?;
                     Vec::new()
@@ -225,6 +202,7 @@ async fn plants_in(
             }
             notice_rest(all.plants.len(), &all.next_page_token, &mut context.output)
         }
+        PlantsCommand::Show { plant } => super::plant_profile::show(plant, context).await,
         PlantsCommand::Invite(args) => invite(args, context).await,
         PlantsCommand::Put(args) => {
             let (request_id, clock) = context.request(&args.put.repeat);

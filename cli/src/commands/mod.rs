@@ -1,70 +1,70 @@
 //! The subcommands. Each module has a command's flags, its API calls and its output.
 
 mod agents;
-pub mod amend;
-pub mod backup;
+pub(crate) mod amend;
+pub(crate) mod backup;
 pub(crate) mod bare_dates;
-pub mod billing;
-pub mod block;
-pub mod booking;
-pub mod calendar;
-pub mod catalogue;
+pub(crate) mod billing;
+pub(crate) mod block;
+pub(crate) mod booking;
+pub(crate) mod calendar;
+pub(crate) mod catalogue;
 pub(crate) mod companies;
 mod consequences;
 mod details;
 pub(crate) mod doctor;
-pub mod drawings;
+pub(crate) mod drawings;
 pub(crate) mod enquiries;
 pub(crate) mod events;
-pub mod explain;
-pub mod export;
+pub(crate) mod explain;
+pub(crate) mod export;
 mod findings;
 pub(crate) mod fulfilment;
 pub(crate) mod holidays;
 mod impact;
-pub mod import;
+pub(crate) mod import;
 pub(crate) mod insights;
 pub(crate) mod inspect;
-pub mod invite_plant;
-pub mod kpi;
+pub(crate) mod invite_plant;
+pub(crate) mod kpi;
 mod last_disturbance;
 pub(crate) mod login;
 mod machine_names;
-pub mod machines;
-pub mod members;
-pub mod offers;
-pub mod operate;
+pub(crate) mod machines;
+pub(crate) mod members;
+pub(crate) mod offers;
+pub(crate) mod operate;
 mod order_options;
 pub(crate) mod overtime;
 pub(crate) mod own;
-pub mod pages;
+pub(crate) mod pages;
 pub(crate) mod parts;
-pub mod people;
-pub mod plan;
+pub(crate) mod people;
+pub(crate) mod plan;
 mod plant_profile;
 mod plant_time;
 mod policy_setting;
 pub(crate) mod prices;
-pub mod put;
+pub(crate) mod put;
 pub(crate) mod quotations;
-pub mod quote;
+pub(crate) mod quote;
 mod references;
-pub mod remote;
-pub mod repeat;
+pub(crate) mod remote;
+pub(crate) mod repeat;
 pub(crate) mod schema;
 mod sections;
 pub(crate) mod slots;
-pub mod status;
+pub(crate) mod status;
 pub(crate) mod tokens;
-pub mod watch;
+pub(crate) mod watch;
 
 use crate::client::Client;
 use crate::connection::{ConnectionArgs, Environment};
 use crate::failure::Failure;
 use crate::json;
 use crate::output::Output;
-use crate::parse::Clock;
 use millpool_locales::{Locale, Translator};
+use millpool_tables::values::Clock;
 use prost::Message;
 use repeat::RepeatArgs;
 use serde_json::Value;
@@ -73,30 +73,25 @@ use std::sync::Arc;
 use tokio::sync::SetOnce;
 
 /// Most items that are asked for at a time; the contract's limit.
-pub const LIST_PAGE: u32 = 1000;
+pub(crate) const LIST_PAGE: u32 = 1000;
 
 /// What a command runs with: connection settings, output streams and its arguments.
-pub struct Context<'a> {
+pub(crate) struct Context<'a> {
     /// Which cluster, as whom.
-    pub connection: ConnectionArgs,
+    pub(crate) connection: ConnectionArgs,
     /// What the environment says besides.
-    pub environment: Environment,
+    pub(crate) environment: Environment,
     /// Where answers go.
-    pub output: Output<'a>,
+    pub(crate) output: Output<'a>,
     /// The words that were typed.
-    pub invocation: Vec<String>,
+    pub(crate) invocation: Vec<String>,
     /// The request id of what is written, as soon as there is one.
-    pub writes: Arc<SetOnce<String>>,
+    pub(crate) writes: Arc<SetOnce<String>>,
 }
-
-#[doc(hidden)]
-pub use Context as Desk;
-#[doc(hidden)]
-pub use own::step::read as read_own_step;
 
 impl Context<'_> {
     /// A client, not yet connected.
-    pub fn client(&self) -> Result<Client, Failure> {
+    pub(crate) fn client(&self) -> Result<Client, Failure> {
         Ok(self.connection.client(&self.environment)?.doubting(self.is_repeated()))
     }
 
@@ -106,7 +101,7 @@ impl Context<'_> {
     }
 
     /// Whether an earlier try is named: whoever does that does not know what came of it.
-    pub fn is_repeated(&self) -> bool {
+    pub(crate) fn is_repeated(&self) -> bool {
         self.earlier_try().is_some()
     }
 
@@ -118,7 +113,7 @@ impl Context<'_> {
     }
 
     /// The request id of what is to be written, and the clock by which its times are to be read.
-    pub fn request(&self, repeat: &RepeatArgs) -> (String, Clock) {
+    pub(crate) fn request(&self, repeat: &RepeatArgs) -> (String, Clock) {
         let (request_id, clock) = repeat.request(&self.output.clock);
         // Where a command needs a second one, whoever repeats the first is told what to do.
         let _first_stays = self.writes.set(request_id.clone());

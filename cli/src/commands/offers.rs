@@ -9,13 +9,13 @@ use crate::client::Client;
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::{self, Clock, When, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     CreateOfferRequest, ListOffersRequest, ListOffersResponse, Machine, Offer, OvertimeTerms, Shift, Window,
     WithdrawOfferRequest, WithdrawOfferResponse,
 };
 use millpool_tables::text::narrow;
+use millpool_tables::values::{self, Clock, When, flag};
 use std::path::PathBuf;
 
 /// The highest premium that the API accepts, basis points.
@@ -23,7 +23,7 @@ const PREMIUM_BP_MAX: u64 = 100_000;
 
 /// Windows of machines, lent to the alliance.
 #[derive(Subcommand, Debug)]
-pub enum OffersCommand {
+pub(crate) enum OffersCommand {
     /// List offers
     List(ListOffersArgs),
     /// Offer a machine's time to the alliance
@@ -60,7 +60,7 @@ Examples:
 
 /// Which offers.
 #[derive(Args, Debug)]
-pub struct ListOffersArgs {
+pub(crate) struct ListOffersArgs {
     /// Only offers of this machine
     #[arg(long, value_name = "MACHINE", default_value = "")]
     machine: String,
@@ -73,7 +73,7 @@ pub struct ListOffersArgs {
 
 /// An offer, as flags.
 #[derive(Args, Debug)]
-pub struct CreateOfferArgs {
+pub(crate) struct CreateOfferArgs {
     /// Offer id: lower-case letters, digits and dashes
     #[arg(required_unless_present = "file")]
     id: Option<String>,
@@ -81,7 +81,7 @@ pub struct CreateOfferArgs {
     #[arg(long, value_name = "MACHINE", required_unless_present = "file")]
     machine: Option<String>,
     /// A weekly shift in the plant's time zone, e.g. 'mon-fri 18:00-06:00'; repeatable
-    #[arg(long = "shift", value_name = "DAYS HOURS", value_parser = flag(parse::shift))]
+    #[arg(long = "shift", value_name = "DAYS HOURS", value_parser = flag(values::shift))]
     shifts: Vec<Shift>,
     /// Start of the shifts; weekdays in --window and --except count from here [default: now]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
@@ -99,7 +99,7 @@ pub struct CreateOfferArgs {
     #[arg(long = "except", value_name = "START..END", value_parser = flag(Period::read))]
     except: Vec<Period>,
     /// Minimum notice between assigning work and starting it
-    #[arg(long, value_name = "DURATION", value_parser = flag(parse::duration_s))]
+    #[arg(long, value_name = "DURATION", value_parser = flag(values::duration_s))]
     notice: Option<u32>,
     /// Offer the time as overtime, at this much above the run rate, e.g. 50%; it is used only when work needs it
     #[arg(long, value_name = "PERCENT", value_parser = flag(premium_bp))]
@@ -124,7 +124,7 @@ pub struct CreateOfferArgs {
 fn premium_bp(text: &str) -> Result<u32, String> {
     let text = narrow(text);
     let bp =
-        text.strip_suffix('%').and_then(|number| parse::scaled(number.trim(), 100, parse::Rounding::Exact));
+        text.strip_suffix('%').and_then(|number| values::scaled(number.trim(), 100, values::Rounding::Exact));
     bp.filter(|bp| *bp <= PREMIUM_BP_MAX)
         .map(|bp| bp as u32)
         .ok_or_else(|| "0% to 1000% with the sign and at most two decimals, e.g. 50%".to_owned())
@@ -132,7 +132,7 @@ fn premium_bp(text: &str) -> Result<u32, String> {
 
 /// Which offer is to lend less, and when.
 #[derive(Args, Debug)]
-pub struct ExceptOfferArgs {
+pub(crate) struct ExceptOfferArgs {
     /// The offer: its id, or MACHINE/ID
     id: String,
     /// The periods to take out, in the plant's time zone, e.g. 2027-01-01 or 'sat 08:00..+6h'
@@ -150,7 +150,7 @@ pub struct ExceptOfferArgs {
 
 /// Which offer to withdraw, and how.
 #[derive(Args, Debug)]
-pub struct WithdrawOfferArgs {
+pub(crate) struct WithdrawOfferArgs {
     /// The offer: its id, or MACHINE/ID
     id: String,
     /// Show what would be displaced without changing anything
@@ -164,7 +164,7 @@ pub struct WithdrawOfferArgs {
 }
 
 /// Runs `offers`.
-pub async fn run(command: &OffersCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(command: &OffersCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     match command {
         OffersCommand::List(args) => list(args, context).await,
         OffersCommand::Create(args) => create(args, context).await,
@@ -235,11 +235,6 @@ async fn create(args: &CreateOfferArgs, context: &mut Context<'_>) -> Result<(),
     others.retain(|other| other.machine_id == machine && plain(&other.id) != offer.id);
     let request = CreateOfferRequest { request_id, offer: Some(offer.clone()), confirmed: args.confirm };
     let answer = client.create_offer(request).await?;
-    if offer.overtime.is_some()
-        && let Some(stored) = answer.offer.as_ref().filter(|stored| stored.overtime.is_none())
-    {
-        return withdraw_unpriced(&stored.id, &client, &mut context.output).await;
-    }
     context.output.answer("CreateOfferResponse", &answer, |output| {
         show(answer.offer.as_slice(), std::slice::from_ref(&clock), &plants.machines, output)?;
         for offer in answer.offer.iter().filter(|offer| !offer.except.is_empty()) {
@@ -269,17 +264,6 @@ async fn create(args: &CreateOfferArgs, context: &mut Context<'_>) -> Result<(),
         ))?;
     }
     notice_lent(&offer.except, others.iter(), &mut context.output)
-}
-
-/// Fails, and withdraws overtime that an older coordinator has stored as ordinary time.
-async fn withdraw_unpriced(id: &str, client: &Client, output: &mut Output<'_>) -> Result<(), Failure> {
-    let request = WithdrawOfferRequest { offer_id: id.to_owned(), ..Default::default() };
-    let outcome = match client.withdraw_offer(request).await {
-        Ok(_) => format!("{id} has been withdrawn"),
-        Err(_) => format!("{id} lends its time without a premium: run 'millpool offers withdraw {id}'"),
-    };
-    output.error(&format!("the coordinator does not know overtime; upgrade every node first. {outcome}"))?;
-    Err(Failure::Refused)
 }
 
 /// An offer's id without the machine that lists put before an ambiguous one.

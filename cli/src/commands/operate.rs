@@ -8,19 +8,20 @@ use super::repeat::RepeatArgs;
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::{self, When, flag};
 use clap::{Args, Subcommand};
+use millpool_messages::Message;
 use millpool_proto::v1::{
     AddNodeRequest, ApplyPresetRequest, FulfilmentRules, GetPolicyRequest, GetStatusRequest,
     ListPrincipalsRequest, ListPrincipalsResponse, Node, Policy, Principal, PutPolicyRequest,
     PutPrincipalRequest, RemoveNodeRequest, RevokePrincipalRequest, Role, TakeSnapshotRequest,
     TransferLeaderRequest,
 };
+use millpool_tables::values::{self, When, flag};
 use std::time::Duration;
 
 /// The coordinators of the cluster.
 #[derive(Subcommand, Debug)]
-pub enum NodesCommand {
+pub(crate) enum NodesCommand {
     /// List the nodes, as seen by the responding node
     List,
     /// Add a node as a learner, and promote it to voter once it has caught up
@@ -60,7 +61,7 @@ coordinator that can add it.")]
 const JOIN_PATIENCE: Duration = Duration::from_secs(15 * 60);
 
 /// Runs `nodes`.
-pub async fn nodes(command: &NodesCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn nodes(command: &NodesCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     let client = context.client()?;
     let output = &mut context.output;
     match command {
@@ -130,7 +131,7 @@ fn show_nodes(nodes: &[Node], leader: u64, output: &mut Output) -> Result<(), Fa
 
 /// Who may call.
 #[derive(Subcommand, Debug)]
-pub enum PrincipalsCommand {
+pub(crate) enum PrincipalsCommand {
     /// List principals, without their tokens
     List(LimitArgs),
     /// Create a principal or replace its token. The previous token stops working, and the new one is shown only once
@@ -145,11 +146,11 @@ Examples:
 
 /// A principal, as flags.
 #[derive(Args, Debug)]
-pub struct PutPrincipalArgs {
+pub(crate) struct PutPrincipalArgs {
     /// The buyer's or member's id, or the plant's id for an agent
     id: String,
     /// buyer, member, agent, operator or auditor
-    #[arg(long, value_name = "ROLE", value_parser = flag(parse::role))]
+    #[arg(long, value_name = "ROLE", value_parser = flag(values::role))]
     role: Role,
     /// When its token expires [default: +400d for an agent, +90d for others]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
@@ -166,18 +167,21 @@ fn good_for_days(role: Role) -> u32 {
 
 /// Which principal.
 #[derive(Args, Debug)]
-pub struct RevokePrincipalArgs {
+pub(crate) struct RevokePrincipalArgs {
     /// The principal's id
     id: String,
     /// The principal's role
-    #[arg(long, value_name = "ROLE", value_parser = flag(parse::role))]
+    #[arg(long, value_name = "ROLE", value_parser = flag(values::role))]
     role: Role,
     #[command(flatten)]
     repeat: RepeatArgs,
 }
 
 /// Runs `principals`.
-pub async fn principals(command: &PrincipalsCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn principals(
+    command: &PrincipalsCommand,
+    context: &mut Context<'_>,
+) -> Result<(), Failure> {
     match command {
         PrincipalsCommand::List(limit) => list_principals(*limit, context).await,
         PrincipalsCommand::Put(args) => put_principal(args, context).await,
@@ -270,7 +274,7 @@ fn show_principals(principals: &[Principal], output: &mut Output) -> Result<(), 
 
 /// The rules that the alliance has given itself.
 #[derive(Subcommand, Debug)]
-pub enum PolicyCommand {
+pub(crate) enum PolicyCommand {
     /// Show the policy
     Get,
     /// Replace the policy with the contents of a file
@@ -283,13 +287,6 @@ Example:
   $EDITOR policy.json
   millpool policy put --file policy.json")]
     Put(PutArgs),
-}
-
-/// All subcommands of `policy`. [`PolicyCommand`] is public, so it cannot gain a variant.
-#[derive(Subcommand, Debug)]
-pub(crate) enum PolicyOrPreset {
-    #[command(flatten)]
-    Policy(PolicyCommand),
     /// Turn on jobs, transfers, inspection, fair outcomes and adaptive reserves for new bookings
     Preset {
         /// The preset
@@ -324,23 +321,24 @@ pub(crate) enum PolicyOrPreset {
     },
 }
 
-fn limit_fen(text: &str) -> Result<u32, String> {
-    u32::try_from(parse::money_fen(text)?).map_err(|_| format!("at most {}", display::money(u32::MAX.into())))
+fn limit_fen(text: &str) -> Result<u32, Message> {
+    u32::try_from(values::money_fen(text)?)
+        .map_err(|_| Message::verbatim(format!("at most {}", display::money(u32::MAX.into()))))
 }
 
-pub(crate) async fn policy_or_preset(
-    command: &PolicyOrPreset,
-    context: &mut Context<'_>,
-) -> Result<(), Failure> {
+/// Runs `policy`.
+pub(crate) async fn policy(command: &PolicyCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     let (setting, repeat) = match command {
-        PolicyOrPreset::Policy(command) => return policy(command, context).await,
-        PolicyOrPreset::Preset { name, repeat } => return apply_preset(name, repeat, context).await,
-        PolicyOrPreset::FairOutcomes { setting, repeat } => (Setting::FairOutcomes(setting == "on"), repeat),
-        PolicyOrPreset::AdaptiveReserves { setting, repeat } => {
+        PolicyCommand::Get => return get_policy(context).await,
+        PolicyCommand::Put(args) => return put_policy(args, context).await,
+        PolicyCommand::Preset { name, repeat } => return apply_preset(name, repeat, context).await,
+        PolicyCommand::FairOutcomes { setting, repeat } => (Setting::FairOutcomes(setting == "on"), repeat),
+        PolicyCommand::AdaptiveReserves { setting, repeat } => {
             (Setting::AdaptiveReserves(setting == "on"), repeat)
         }
-        PolicyOrPreset::OvertimeLimit { fen, repeat } => (Setting::OvertimeLimitFen(*fen), repeat),
+        PolicyCommand::OvertimeLimit { fen, repeat } => (Setting::OvertimeLimitFen(*fen), repeat),
     };
+
     let answer = setting.put(repeat, context).await?;
     context.output.answer("PutPolicyResponse", &answer, |output| show_policy(answer.policy.as_ref(), output))
 }
@@ -353,38 +351,31 @@ async fn apply_preset(name: &str, repeat: &RepeatArgs, context: &mut Context<'_>
         .answer("ApplyPresetResponse", &response, |output| show_policy(response.policy.as_ref(), output))
 }
 
-/// Runs `policy get` and `policy put`.
-pub async fn policy(command: &PolicyCommand, context: &mut Context<'_>) -> Result<(), Failure> {
-    let client = context.client()?;
-    match command {
-        PolicyCommand::Get => {
-            let answer = client.get_policy(GetPolicyRequest::default()).await?;
-            context
-                .output
-                .answer("GetPolicyResponse", &answer, |output| show_policy(answer.policy.as_ref(), output))
-        }
-        PolicyCommand::Put(args) => {
-            let Some(path) = &args.file else {
-                return Err(Failure::Usage("give the new policy with --file FILE".to_owned()));
-            };
-            let (request_id, clock) = context.request(&args.repeat);
-            let file = super::policy_setting::read_file(path, &clock)?;
-            let revision = match file.saved_revision {
-                Some(saved) => saved,
-                None => client.get_policy(Default::default()).await?.policy.unwrap_or_default().revision,
-            };
+async fn get_policy(context: &mut Context<'_>) -> Result<(), Failure> {
+    let answer = context.client()?.get_policy(GetPolicyRequest::default()).await?;
+    context.output.answer("GetPolicyResponse", &answer, |output| show_policy(answer.policy.as_ref(), output))
+}
 
-            let request = PutPolicyRequest {
-                request_id,
-                expected_revision: args.expected(revision),
-                policy: Some(file.policy),
-            };
-            let answer = client.put_policy(request).await?;
-            context
-                .output
-                .answer("PutPolicyResponse", &answer, |output| show_policy(answer.policy.as_ref(), output))
-        }
-    }
+async fn put_policy(args: &PutArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let client = context.client()?;
+    let Some(path) = &args.file else {
+        return Err(Failure::Usage("give the new policy with --file FILE".to_owned()));
+    };
+
+    let (request_id, clock) = context.request(&args.repeat);
+    let file = super::policy_setting::read_file(path, &clock)?;
+    let revision = match file.saved_revision {
+        Some(saved) => saved,
+        None => client.get_policy(Default::default()).await?.policy.unwrap_or_default().revision,
+    };
+
+    let request = PutPolicyRequest {
+        request_id,
+        expected_revision: args.expected(revision),
+        policy: Some(file.policy),
+    };
+    let answer = client.put_policy(request).await?;
+    context.output.answer("PutPolicyResponse", &answer, |output| show_policy(answer.policy.as_ref(), output))
 }
 
 /// A shift where the policy says nothing else, seconds; the contract's number.

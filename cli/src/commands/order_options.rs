@@ -3,9 +3,9 @@
 use crate::display;
 use crate::failure::Failure;
 use crate::order::OrderArgs;
-use crate::parse::{self, Clock};
 use clap::{ArgMatches, Args, Command, FromArgMatches, ValueEnum};
 use millpool_proto::v1::{Handover, MaterialSupply, Order, Supplies};
+use millpool_tables::values::{self, Clock};
 
 /// Every flag that shapes a quote.
 #[derive(Args, Debug)]
@@ -67,7 +67,9 @@ struct Diameter(Option<u32>);
 
 impl FromArgMatches for Diameter {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
-        Ok(Self(matches.get_raw("size").and_then(|mut texts| texts.next()?.to_str()).map(parse::diameter_mm)))
+        Ok(Self(
+            matches.get_raw("size").and_then(|mut texts| texts.next()?.to_str()).map(values::diameter_mm),
+        ))
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {

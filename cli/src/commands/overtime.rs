@@ -5,9 +5,9 @@ use super::plant_time::{Plants, zone_note};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::Clock;
 use clap::Args;
 use millpool_proto::v1::{ListOvertimeRequest, Machine, Overtime, OvertimePayer};
+use millpool_tables::values::Clock;
 
 /// The most rows that the API returns.
 const ROWS_MAX: usize = 2000;

@@ -8,17 +8,17 @@ use millpool_proto::v1::{Header, Page};
 
 /// How much of a list is wanted.
 #[derive(Args, Clone, Copy, Debug)]
-pub struct LimitArgs {
+pub(crate) struct LimitArgs {
     /// Maximum number of rows; 0 shows all
     #[arg(long, value_name = "N", default_value_t = 100)]
-    pub limit: usize,
+    pub(crate) limit: usize,
 }
 
 /// A part of a list: when it was true, its items, and the token of what is left, empty at the end.
-pub type Part<T> = (Option<Header>, Vec<T>, String);
+pub(crate) type Part<T> = (Option<Header>, Vec<T>, String);
 
 /// All pages up to a limit. The header is the first one's: who watches from its revision on misses no change.
-pub async fn gather<T>(
+pub(crate) async fn gather<T>(
     limit: LimitArgs,
     mut fetch: impl AsyncFnMut(Page) -> Result<Part<T>, Failure>,
 ) -> Result<Part<T>, Failure> {
@@ -37,7 +37,7 @@ pub async fn gather<T>(
 }
 
 /// Says where a list goes on, also beside JSON: who reads that by program must not take a part for the whole.
-pub fn notice_rest(shown: usize, rest: &str, output: &mut Output) -> Result<(), Failure> {
+pub(crate) fn notice_rest(shown: usize, rest: &str, output: &mut Output) -> Result<(), Failure> {
     if rest.is_empty() {
         return Ok(());
     }

@@ -8,13 +8,13 @@ use super::repeat::RepeatArgs;
 use crate::client::Client;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, printable};
-use crate::parse::Clock;
 use crate::{display, route};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     GetPartRequest, LibraryPart, ListPartsRequest, ListPartsResponse, Order, PutPartRequest,
     RemovePartRequest,
 };
+use millpool_tables::values::Clock;
 use tonic::Code;
 
 #[derive(Subcommand, Debug)]
@@ -116,12 +116,9 @@ async fn search(client: &Client, query: &str, limit: LimitArgs) -> Result<Part<L
     .await
 }
 
-/// The whole library; empty if the coordinator is too old to have one.
+/// The whole library.
 pub(super) async fn library(client: &Client) -> Result<Vec<LibraryPart>, Failure> {
-    match search(client, "", LimitArgs { limit: 0 }).await {
-        Err(Failure::Client(error)) if error.details.code == Code::Unimplemented => Ok(Vec::new()),
-        found => Ok(found?.1),
-    }
+    Ok(search(client, "", LimitArgs { limit: 0 }).await?.1)
 }
 
 /// Refuses an order unless each of these flags has a value.

@@ -7,16 +7,17 @@ use super::tokens::{self, RightsArgs};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::{self, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     EditPersonRequest, InvitePersonRequest, ListPeopleRequest, ListPeopleResponse, Person, PersonAction,
     PersonStatus, RemovePersonRequest, Role, UpdatePersonRequest, UpdatePersonResponse,
 };
+use millpool_tables::values::{self, flag};
+use url::Url;
 
 /// The commands for web app users.
 #[derive(Subcommand, Debug)]
-pub enum PeopleCommand {
+pub(crate) enum PeopleCommand {
     /// List users and applicants; buyers and members see only their own company's
     List(LimitArgs),
     /// Add a user and print a single-use invitation link, valid for 7 days
@@ -56,50 +57,51 @@ Only an operator can omit --duties; the user is then an administrator.")]
     /// Allow a disabled user to sign in again
     Enable(PersonArgs),
     /// Delete a user or decline an application, and list the tokens that they made; the company's bookings are kept
-    #[command(mut_args(|arg| arg.hide(false)))]
-    Remove(PersonArgs),
-}
-
-/// All subcommands of `people`. [`PeopleCommand`] is public, so it cannot gain a variant.
-#[derive(Subcommand, Debug)]
-pub(crate) enum PeopleOrEdit {
-    #[command(flatten)]
-    People(PeopleCommand),
+    Remove(RemoveArgs),
     /// Change a user's roles, plant limit or email address
-    Edit {
-        /// The user's login
-        login: String,
-        #[command(flatten)]
-        rights: RightsArgs,
-        /// Remove the limit to one plant
-        #[arg(long, requires = "duties", conflicts_with = "plant")]
-        all_plants: bool,
-        /// Where a password reset is sent
-        #[arg(long, value_name = "ADDRESS", required_unless_present = "duties")]
-        email: Option<String>,
-        #[command(flatten)]
-        repeat: RepeatArgs,
-    },
+    Edit(EditArgs),
 }
 
 /// The user that a command changes.
 #[derive(Args, Debug)]
-pub struct PersonArgs {
+pub(crate) struct PersonArgs {
     /// The user's login: an email address, phone number or user name
     login: String,
-    /// Also revoke the API and join tokens that they made
-    #[arg(long, hide = true)]
-    revoke_tokens: bool,
-    /// Remove even the last administrator of a company, or the last operator
-    #[arg(long, hide = true)]
-    confirm_last: bool,
     #[command(flatten)]
     repeat: RepeatArgs,
 }
 
+/// The user to remove, and what goes with them.
+#[derive(Args, Debug)]
+pub(crate) struct RemoveArgs {
+    #[command(flatten)]
+    person: PersonArgs,
+    /// Also revoke the API and join tokens that they made
+    #[arg(long)]
+    revoke_tokens: bool,
+    /// Remove even the last administrator of a company, or the last operator
+    #[arg(long)]
+    confirm_last: bool,
+}
+
+/// The changes to a user.
+#[derive(Args, Debug)]
+pub(crate) struct EditArgs {
+    #[command(flatten)]
+    person: PersonArgs,
+    #[command(flatten)]
+    rights: RightsArgs,
+    /// Remove the limit to one plant
+    #[arg(long, requires = "duties", conflicts_with = "plant")]
+    all_plants: bool,
+    /// Where a password reset is sent
+    #[arg(long, value_name = "ADDRESS", required_unless_present = "duties")]
+    email: Option<String>,
+}
+
 /// How an invitation link is printed.
 #[derive(Args, Debug)]
-pub struct LinkArgs {
+pub(crate) struct LinkArgs {
     /// Address of the web app, to print a complete link [default: print only the path]
     #[arg(long, value_name = "URL", value_parser = flag(web_url))]
     web_url: Option<String>,
@@ -107,7 +109,7 @@ pub struct LinkArgs {
 
 /// A new user.
 #[derive(Args, Debug)]
-pub struct InviteArgs {
+pub(crate) struct InviteArgs {
     #[command(flatten)]
     person: PersonArgs,
     /// Display name
@@ -132,21 +134,22 @@ pub struct InviteArgs {
 }
 
 fn role(text: &str) -> Result<Role, String> {
-    let role = parse::role(text).ok().filter(|role| *role != Role::Agent);
+    let role = values::role(text).ok().filter(|role| *role != Role::Agent);
     role.ok_or_else(|| "buyer, member, operator or auditor".to_owned())
 }
 
 fn web_url(text: &str) -> Result<String, String> {
-    let url = text.trim_end_matches('/');
-    let has_scheme = url.starts_with("https://") || url.starts_with("http://");
-    if has_scheme && !url.contains(|c: char| c.is_whitespace() || matches!(c, '#' | '?')) {
-        return Ok(url.to_owned());
-    }
-    Err("the web app's address, e.g. https://pool.example".to_owned())
+    let is_base = |url: &Url| {
+        matches!(url.scheme(), "http" | "https") && url.query().is_none() && url.fragment().is_none()
+    };
+    let url =
+        Url::parse(text).ok().filter(is_base).ok_or("the web app's address, e.g. https://pool.example")?;
+
+    Ok(url.as_str().trim_end_matches('/').to_owned())
 }
 
 /// Runs `people`.
-pub async fn run(command: &PeopleCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(command: &PeopleCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     let (person, request) = match command {
         PeopleCommand::List(limit) => return list(*limit, context).await,
         PeopleCommand::Invite(args) => return invite(args, context).await,
@@ -161,54 +164,45 @@ pub async fn run(command: &PeopleCommand, context: &mut Context<'_>) -> Result<(
         PeopleCommand::SignOut(person) => (person, action(PersonAction::SignOut)),
         PeopleCommand::Disable(person) => (person, action(PersonAction::Disable)),
         PeopleCommand::Enable(person) => (person, action(PersonAction::Enable)),
-        PeopleCommand::Remove(person) => return remove(person, context).await,
+        PeopleCommand::Remove(args) => return remove(args, context).await,
+        PeopleCommand::Edit(args) => return edit(args, context).await,
     };
     update(person, request, context).await.map(drop)
 }
 
-pub(crate) async fn run_or_edit(command: &PeopleOrEdit, context: &mut Context<'_>) -> Result<(), Failure> {
-    match command {
-        PeopleOrEdit::People(command) => run(command, context).await,
-        PeopleOrEdit::Edit { login, rights, all_plants, email, repeat } => {
-            let mut rights = rights.rights();
-            if let Some(rights) = rights.as_mut().filter(|rights| rights.plant_id.is_empty() && !*all_plants)
-            {
-                // An edit without changes returns the person.
-                let unchanged = EditPersonRequest { login: login.clone(), ..Default::default() };
-                let person = context.client()?.edit_person(unchanged).await?.person;
-                rights.plant_id = person.and_then(|person| person.rights).unwrap_or_default().plant_id;
-            }
-            let request = EditPersonRequest {
-                request_id: context.request(repeat).0,
-                login: login.clone(),
-                rights,
-                email: email.clone(),
-            };
-            let response = context.client()?.edit_person(request).await?;
-            context
-                .output
-                .answer("EditPersonResponse", &response, |output| show(response.person.as_slice(), output))
-        }
+async fn edit(args: &EditArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let (client, login) = (context.client()?, &args.person.login);
+
+    let mut rights = args.rights.rights();
+    if let Some(rights) = rights.as_mut().filter(|rights| rights.plant_id.is_empty() && !args.all_plants) {
+        // An edit without changes returns the person.
+        let unchanged = EditPersonRequest { login: login.clone(), ..Default::default() };
+        let person = client.edit_person(unchanged).await?.person;
+        rights.plant_id = person.and_then(|person| person.rights).unwrap_or_default().plant_id;
     }
+
+    let request = EditPersonRequest {
+        request_id: context.request(&args.person.repeat).0,
+        login: login.clone(),
+        rights,
+        email: args.email.clone(),
+    };
+    let response = client.edit_person(request).await?;
+    context.output.answer("EditPersonResponse", &response, |output| show(response.person.as_slice(), output))
 }
 
-async fn remove(args: &PersonArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+async fn remove(args: &RemoveArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let request = RemovePersonRequest {
-        request_id: context.request(&args.repeat).0,
-        login: args.login.clone(),
+        request_id: context.request(&args.person.repeat).0,
+        login: args.person.login.clone(),
         preview: false,
         revoke_tokens: args.revoke_tokens,
         confirm_last: args.confirm_last,
     };
-    let response = match context.client()?.remove_person(request).await {
-        // An older coordinator does not know who made a token.
-        Err(error) if error.details.code == tonic::Code::Unimplemented => {
-            return update(args, action(PersonAction::Remove), context).await.map(drop);
-        }
-        response => response?,
-    };
+    let response = context.client()?.remove_person(request).await?;
+
     context.output.answer("RemovePersonResponse", &response, |output| {
-        output.line(format!("Removed {}.", args.login))?;
+        output.line(format!("Removed {}.", args.person.login))?;
         if response.tokens.is_empty() {
             return Ok(());
         }
@@ -265,17 +259,12 @@ async fn update(
     request: UpdatePersonRequest,
     context: &mut Context<'_>,
 ) -> Result<UpdatePersonResponse, Failure> {
-    let is_removal = request.action() == PersonAction::Remove;
-    if !is_removal && (args.revoke_tokens || args.confirm_last) {
-        return Err("--revoke-tokens and --confirm-last are for 'people remove'".to_owned().into());
-    }
     let (request_id, _) = context.request(&args.repeat);
     let request = UpdatePersonRequest { request_id, login: args.login.clone(), ..request };
     let response = context.client()?.update_person(request).await?;
-    context.output.answer("UpdatePersonResponse", &response, |output| match is_removal {
-        true => Ok(output.line(format!("Removed {}.", args.login))?),
-        false => show(response.person.as_slice(), output),
-    })?;
+    context
+        .output
+        .answer("UpdatePersonResponse", &response, |output| show(response.person.as_slice(), output))?;
     Ok(response)
 }
 

@@ -6,9 +6,9 @@ use crate::display;
 use crate::failure::Failure;
 use crate::gantt::{self, Grouping};
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::{When, flag};
 use clap::{Args, ValueEnum};
 use millpool_proto::v1::{GetPlanRequest, GetPlanResponse, Machine, OperationState, PlanEntry};
+use millpool_tables::values::{When, flag};
 use std::path::{Path, PathBuf};
 
 /// Show the production plan.
@@ -23,7 +23,7 @@ Examples:
   millpool plan --until +5d --svg plan.svg --group class
   millpool plan --instance live.json --hint plan.json
   millpool plan --json | jq '.summary'")]
-pub struct PlanArgs {
+pub(crate) struct PlanArgs {
     /// Only this machine
     #[arg(long, value_name = "MACHINE", default_value = "")]
     machine: String,
@@ -61,7 +61,7 @@ enum Group {
 }
 
 /// Runs it.
-pub async fn run(args: &PlanArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(args: &PlanArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     if let Some(instance) = &args.instance {
         return export(instance, args.hint.as_deref(), context).await;
     }

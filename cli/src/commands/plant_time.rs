@@ -6,10 +6,11 @@ use crate::client::Client;
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
-use crate::parse::{Clock, Stretch, When};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, civil};
+use millpool_messages::Message;
 use millpool_proto::v1::{DisturbedOperation, ListMachinesRequest, ListPlantsRequest, Machine, Window};
+use millpool_tables::values::{Clock, Stretch, When};
 use std::collections::BTreeMap;
 
 /// The accepted forms of a period.
@@ -18,7 +19,7 @@ const PERIOD: &str = "a day (2027-01-01), days (2027-01-01..2027-01-03, both inc
 
 /// A period as it was written.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Period {
+pub(crate) enum Period {
     /// Whole days, the first and the last.
     Days(When, When),
     /// From one time to another.
@@ -27,7 +28,7 @@ pub enum Period {
 
 impl Period {
     /// Reads a period.
-    pub fn read(text: &str) -> Result<Self, String> {
+    pub(crate) fn read(text: &str) -> Result<Self, String> {
         let day = |text: &str| {
             let when = When::read(text).ok().filter(|_| !text.contains([':', '：']))?;
             let time = match &when {
@@ -45,66 +46,75 @@ impl Period {
     }
 
     /// Its first and last date; None unless it is whole days. Weekdays are those after `after_s`.
-    pub fn dates(&self, after_s: i64, clock: &Clock) -> Result<Option<(civil::Date, civil::Date)>, String> {
+    pub(crate) fn dates(
+        &self,
+        after_s: i64,
+        clock: &Clock,
+    ) -> Result<Option<(civil::Date, civil::Date)>, Message> {
         let Period::Days(first, last) = self else { return Ok(None) };
         let first_s = first.resolve_after_s(after_s, clock)?;
         let (first, last) = (date(first_s, clock)?, date(last.resolve_after_s(first_s - 1, clock)?, clock)?);
         if last < first {
-            Err("a last day that is not before the first".to_owned())
+            Err(Message::verbatim("a last day that is not before the first"))
         } else {
             Ok(Some((first, last)))
         }
     }
 
     /// Its start and end. Weekdays are those after `after_s`.
-    fn resolve(&self, after_s: i64, clock: &Clock) -> Result<(i64, i64), String> {
+    fn resolve(&self, after_s: i64, clock: &Clock) -> Result<(i64, i64), Message> {
         if let Period::Stretch(stretch) = self {
             return stretch.resolve_after_s(after_s, clock);
         }
-        let (first, last) = self.dates(after_s, clock)?.ok_or(PERIOD)?;
+        let (first, last) = self.dates(after_s, clock)?.ok_or_else(|| Message::verbatim(PERIOD))?;
         let start_of =
             |day: civil::Date| When::Local(day.to_datetime(civil::Time::midnight())).resolve_s(clock);
-        Ok((start_of(first)?, start_of(last.tomorrow().map_err(|error| error.to_string())?)?))
+        Ok((start_of(first)?, start_of(last.tomorrow().map_err(Message::verbatim)?)?))
     }
 }
 
 /// The local date of a second.
-pub fn date(second: i64, clock: &Clock) -> Result<civil::Date, String> {
-    Ok(clock.zone.to_datetime(Timestamp::from_second(second).map_err(|error| error.to_string())?).date())
+pub(crate) fn date(second: i64, clock: &Clock) -> Result<civil::Date, Message> {
+    Ok(clock.zone.to_datetime(Timestamp::from_second(second).map_err(Message::verbatim)?).date())
 }
 
 /// The windows of a flag's periods, with weekdays after `after_s`. A period that has passed is refused as a mistake.
-pub fn windows(flag: &str, written: &[Period], after_s: i64, clock: &Clock) -> Result<Vec<Window>, Failure> {
+pub(crate) fn windows(
+    flag: &str,
+    written: &[Period],
+    after_s: i64,
+    clock: &Clock,
+) -> Result<Vec<Window>, Failure> {
     let window = |period: &Period| match period.resolve(after_s, clock)? {
-        (_, end_s) if end_s <= clock.now_s() => Err(format!(
+        (_, end_s) if end_s <= clock.now_s() => Err(Message::verbatim(format!(
             "a period that ends in the future, but this one ended at {}",
             display::time(end_s, clock)
-        )),
+        ))),
         (start_s, end_s) => Ok(Window { start_s, end_s }),
     };
-    let windows: Result<Vec<Window>, String> = written.iter().map(window).collect();
+    let windows: Result<Vec<Window>, Message> = written.iter().map(window).collect();
     Ok(windows.map_err(|accepted| format!("{flag}: expected {accepted}"))?)
 }
 
 /// The time that two windows have in common.
-pub fn common(one: &Window, other: &Window) -> Option<Window> {
+pub(crate) fn common(one: &Window, other: &Window) -> Option<Window> {
     let (start_s, end_s) = (one.start_s.max(other.start_s), one.end_s.min(other.end_s));
     (start_s < end_s).then_some(Window { start_s, end_s })
 }
 
 /// Windows as text.
-pub fn stretches(windows: &[Window], clock: &Clock) -> String {
+pub(crate) fn stretches(windows: &[Window], clock: &Clock) -> String {
     let stretch =
         |w: &Window| format!("{} to {}", display::time(w.start_s, clock), display::time(w.end_s, clock));
     windows.iter().map(stretch).collect::<Vec<_>>().join(", ")
 }
 
 /// The plant of each machine, and the time zone of each plant.
-pub struct Plants {
+pub(crate) struct Plants {
     /// By machine: its plant.
-    pub of_machine: BTreeMap<String, String>,
+    pub(crate) of_machine: BTreeMap<String, String>,
     /// The machines that the caller may see.
-    pub machines: Vec<Machine>,
+    pub(crate) machines: Vec<Machine>,
     zones: BTreeMap<String, String>,
     /// `--utc` was given, and overrides the plants' zones.
     is_utc: bool,
@@ -112,7 +122,7 @@ pub struct Plants {
 
 impl Plants {
     /// Asks the coordinators.
-    pub async fn fetch(client: &Client, context: &Context<'_>) -> Result<Self, Failure> {
+    pub(crate) async fn fetch(client: &Client, context: &Context<'_>) -> Result<Self, Failure> {
         let all = LimitArgs { limit: 0 };
         let (_, machines, _) = gather(all, async |page| {
             let request = ListMachinesRequest { page: Some(page), ..Default::default() };
@@ -138,7 +148,7 @@ impl Plants {
     }
 
     /// The name of a plant's time zone.
-    pub fn zone_name(&self, plant: &str) -> Result<&str, Failure> {
+    pub(crate) fn zone_name(&self, plant: &str) -> Result<&str, Failure> {
         let unknown = || {
             Failure::Usage(format!("there is no plant '{plant}'; 'millpool plants list' shows the plants"))
         };
@@ -146,7 +156,7 @@ impl Plants {
     }
 
     /// `clock` in a plant's time zone, or in UTC if `--utc` was given.
-    pub fn clock(&self, plant: &str, clock: &Clock) -> Result<Clock, Failure> {
+    pub(crate) fn clock(&self, plant: &str, clock: &Clock) -> Result<Clock, Failure> {
         let name = self.zone_name(plant)?;
         let zone = if self.is_utc { Ok(TimeZone::UTC) } else { TimeZone::get(name) };
         let zone = zone.map_err(|_| {
@@ -156,7 +166,7 @@ impl Plants {
     }
 
     /// The clock of a machine's plant; `clock` itself for an unknown machine, which the coordinator will refuse.
-    pub fn machine_clock(&self, machine: &str, clock: &Clock) -> Result<Clock, Failure> {
+    pub(crate) fn machine_clock(&self, machine: &str, clock: &Clock) -> Result<Clock, Failure> {
         match self.of_machine.get(machine).filter(|plant| self.zones.contains_key(*plant)) {
             Some(plant) => self.clock(plant, clock),
             None => Ok(clock.clone()),
@@ -165,7 +175,7 @@ impl Plants {
 }
 
 /// The sentence that names the time zone of the output.
-pub fn zone_note<'a>(clocks: impl IntoIterator<Item = &'a Clock>) -> String {
+pub(crate) fn zone_note<'a>(clocks: impl IntoIterator<Item = &'a Clock>) -> String {
     let mut names: Vec<&str> =
         clocks.into_iter().map(|c| c.zone.iana_name().unwrap_or("local time")).collect();
     names.sort_unstable();
@@ -177,12 +187,12 @@ pub fn zone_note<'a>(clocks: impl IntoIterator<Item = &'a Clock>) -> String {
 }
 
 /// "1 operation" or "N operations".
-pub fn operations(count: usize) -> String {
+pub(crate) fn operations(count: usize) -> String {
     if count == 1 { "1 operation".to_owned() } else { format!("{count} operations") }
 }
 
 /// Says what a change displaces, or would.
-pub fn show_displaced(
+pub(crate) fn show_displaced(
     disturbed: &[DisturbedOperation],
     is_dry_run: bool,
     output: &mut Output,
@@ -200,7 +210,7 @@ pub fn show_displaced(
 }
 
 /// A table of displaced operations, if there are any.
-pub fn show_disturbed(disturbed: &[DisturbedOperation], output: &mut Output) -> Result<(), Failure> {
+pub(crate) fn show_disturbed(disturbed: &[DisturbedOperation], output: &mut Output) -> Result<(), Failure> {
     if disturbed.is_empty() {
         return Ok(());
     }
@@ -223,10 +233,10 @@ pub fn show_disturbed(disturbed: &[DisturbedOperation], output: &mut Output) -> 
 }
 
 /// The reason with which a coordinator refuses to displace planned work, unless that is accepted.
-pub const WOULD_DISTURB: &str = "WOULD_DISTURB";
+pub(crate) const WOULD_DISTURB: &str = "WOULD_DISTURB";
 
 /// What to do after such a refusal.
-pub const DISTURBANCE_HINT: &str = "Nothing was changed. --dry-run lists the work that would be displaced; add --accept-disturbance to proceed.";
+pub(crate) const DISTURBANCE_HINT: &str = "Nothing was changed. --dry-run lists the work that would be displaced; add --accept-disturbance to proceed.";
 
 /// Reads and prints times in the zone of the named plant, or else of the caller's first. Returns that plant, or all of them.
 pub(super) async fn use_zone(named: Option<&str>, context: &mut Context<'_>) -> Result<Vec<String>, Failure> {
@@ -242,15 +252,15 @@ pub(super) async fn use_zone(named: Option<&str>, context: &mut Context<'_>) -> 
     Ok(plants)
 }
 
-/// The company's plants, or the one that the token is limited to. An older coordinator does not tell that limit.
+/// The company's plants, or the one that the token is limited to.
 async fn callers_plants(client: &Client) -> Result<Vec<String>, Failure> {
     let sites = client.get_company(Default::default()).await?.company.unwrap_or_default().sites;
     let plants: Vec<String> =
         sites.into_iter().map(|site| site.plant_id).filter(|id| !id.is_empty()).collect();
 
     if plants.len() > 1
-        && let Ok(caller) = client.who_am_i(Default::default()).await
-        && let Some(rights) = caller.rights.filter(|rights| !rights.plant_id.is_empty())
+        && let Some(rights) = client.who_am_i(Default::default()).await?.rights
+        && !rights.plant_id.is_empty()
     {
         return Ok(vec![rights.plant_id]);
     }
@@ -265,7 +275,8 @@ mod tests {
         // A Wednesday.
         let clock =
             Clock { now: "2026-11-25T10:30:00+08:00".parse().unwrap(), zone: TimeZone::get(zone).unwrap() };
-        let (start_s, end_s) = Period::read(text)?.resolve(clock.now_s(), &clock)?;
+        let (start_s, end_s) =
+            Period::read(text)?.resolve(clock.now_s(), &clock).map_err(|why| why.to_string())?;
         Ok(stretches(&[Window { start_s, end_s }], &clock))
     }
 

@@ -4,8 +4,8 @@ use super::Context;
 use super::repeat::RepeatArgs;
 use crate::failure::Failure;
 use crate::json;
-use crate::parse::Clock;
 use millpool_proto::v1::{FulfilmentRules, GetPolicyRequest, Policy, PutPolicyRequest, PutPolicyResponse};
+use millpool_tables::values::Clock;
 use std::path::Path;
 
 /// A rule with its new value.
@@ -36,16 +36,9 @@ impl Setting {
         };
         self.apply(rules);
         let (request_id, expected_revision) = (context.request(repeat).0, policy.revision);
-        let answer = client
+        Ok(client
             .put_policy(PutPolicyRequest { request_id, expected_revision, policy: Some(policy) })
-            .await?;
-        if !answer.policy.as_ref().is_some_and(|policy| self.is_in(policy)) {
-            context
-                .output
-                .error(&format!("the coordinator does not know {name}; upgrade every node first"))?;
-            return Err(Failure::Refused);
-        }
-        Ok(answer)
+            .await?)
     }
 
     fn name(self) -> &'static str {

@@ -6,12 +6,12 @@ use super::repeat::RepeatArgs;
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
-use crate::parse::{self, flag};
 use clap::{Args, Subcommand, ValueEnum};
 use millpool_proto::v1::{
     GetPriceListRequest, PriceList, PutPriceListRequest, PutPriceListResponse, SupplyRate,
 };
 use millpool_tables::text::key;
+use millpool_tables::values::{self, flag};
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum PricesCommand {
@@ -62,13 +62,13 @@ pub(crate) struct TargetArgs {
 #[derive(Args, Debug)]
 pub(crate) struct RateArgs {
     /// Price per kilogram of blanks, in CNY
-    #[arg(long, value_name = "MONEY", value_parser = flag(parse::money_fen))]
+    #[arg(long, value_name = "MONEY", value_parser = flag(values::money_fen))]
     per_kg: Option<i64>,
     /// Price per piece, in CNY
-    #[arg(long, value_name = "MONEY", value_parser = flag(parse::money_fen))]
+    #[arg(long, value_name = "MONEY", value_parser = flag(values::money_fen))]
     per_piece: Option<i64>,
     /// Minimum price of a lot, in CNY
-    #[arg(long, value_name = "MONEY", value_parser = flag(parse::money_fen))]
+    #[arg(long, value_name = "MONEY", value_parser = flag(values::money_fen))]
     minimum: Option<i64>,
     /// Working days until you have the material, or calendar days that the outside step takes
     #[arg(long, value_name = "N")]

@@ -6,13 +6,13 @@ use super::plant_time::stretches;
 use super::{Context, json_of, machine_names};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::Clock;
 use crate::{display, route};
 use clap::Args;
 use millpool_proto::v1::{
     Assignment, CountSource, Machine, Note, Obstacle, OperationState, Option as Choice, Order, OvertimeClaim,
     QuoteRequest, QuoteResponse,
 };
+use millpool_tables::values::Clock;
 use serde_json::json;
 use std::path::{Path, PathBuf};
 
@@ -25,7 +25,7 @@ Examples:
   millpool quote --order bracket.toml --due 'fri 17:00' --details
   millpool quote --order bracket.toml --save quote.json
   millpool book --quote quote.json --option 2")]
-pub struct QuoteArgs {
+pub(crate) struct QuoteArgs {
     #[command(flatten)]
     order: OrderFlags,
     /// Show each option's operations and price breakdown
@@ -42,17 +42,13 @@ pub struct QuoteArgs {
 pub(super) const SAVED_DRAWINGS: &str = "drawing_files";
 
 /// Runs it.
-pub async fn run(args: &QuoteArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(args: &QuoteArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let mut order =
         super::parts::new_order(&args.order, &args.order_details, &context.output.clock, context).await?;
     args.order_details.apply(&mut order)?;
     let drawings = &args.order_details.drawings;
     let quoted = DrawingFiles::check(drawings)?.named_in(order.clone())?;
     let quote = context.client()?.quote(QuoteRequest { order: Some(quoted), consistency: None }).await?;
-    let wanted = display::supplies(order.supplies, None);
-    if !wanted.is_empty() && quote.options.first().is_some_and(|option| included(&order, option).is_empty()) {
-        context.output.notice(format!("warning: these prices include no {}.", wanted.join(" or ")))?;
-    }
     if let Some(path) = &args.save {
         let mut kept = json!({
             "order": json_of("Order", &order)?,
@@ -166,10 +162,10 @@ fn options(order: &Order, options: &[Choice], machines: &[Machine], output: &Out
     sheet
 }
 
-/// The supplies within an option's price, one per line. An older coordinator ignores the order's and prices none.
+/// The supplies within an option's price, one per line.
 fn included(order: &Order, option: &Choice) -> String {
     let amounts = option.price.and_then(|price| price.supplies);
-    display::supplies(amounts.and(order.supplies), amounts).join("\n")
+    display::supplies(order.supplies, amounts).join("\n")
 }
 
 fn emissions(option: &Choice) -> String {
@@ -234,7 +230,7 @@ fn option_details(
 }
 
 /// Where and when each operation is made; with its state, and its pieces where some are missing.
-pub fn assignments(order: &Order, places: &[Assignment], output: &Output, states: bool) -> Sheet {
+pub(crate) fn assignments(order: &Order, places: &[Assignment], output: &Output, states: bool) -> Sheet {
     const OPTIONAL: [&str; 8] =
         ["SUB-LOT", "PIECES", "PAUSES", "WAIT AFTER", "STATE", "GOOD", "SCRAPPED", "COUNT"];
     let mut sheet = Sheet::new(&[
@@ -316,7 +312,7 @@ fn route_machines(places: &[Assignment], machines: &[Machine]) -> String {
 }
 
 /// Prints the server's notes on a quote or a booking.
-pub fn notes(notes: &[Note], output: &mut Output) -> Result<(), Failure> {
+pub(crate) fn notes(notes: &[Note], output: &mut Output) -> Result<(), Failure> {
     if !notes.is_empty() {
         output.line("")?;
     }
@@ -340,7 +336,7 @@ fn flexible_promise(quote: &QuoteResponse, output: &mut Output) -> Result<(), Fa
 }
 
 /// Why nothing fits.
-pub fn obstacles(obstacles: &[Obstacle], output: &mut Output) -> Result<(), Failure> {
+pub(crate) fn obstacles(obstacles: &[Obstacle], output: &mut Output) -> Result<(), Failure> {
     let mut sheet = Sheet::new(&["OP", "REQUIREMENT", "REQUESTED", "AVAILABLE", "EXCLUDES"]);
     for obstacle in obstacles {
         let of = obstacle.machines_of_class;
@@ -367,7 +363,7 @@ pub fn obstacles(obstacles: &[Obstacle], output: &mut Output) -> Result<(), Fail
 }
 
 /// An order in a few words.
-pub fn in_words(order: &Order) -> String {
+pub(crate) fn in_words(order: &Order) -> String {
     let mut words = format!("{} × {}", display::grouped(u64::from(order.quantity)), order.material);
     if order.size.is_some() {
         words += &format!(", {} mm", display::stock(order));
@@ -423,8 +419,8 @@ fn quoted(word: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::parse::When;
     use millpool_proto::v1::Price;
+    use millpool_tables::values::When;
 
     #[test]
     fn the_hint_can_be_pasted_into_a_shell() {

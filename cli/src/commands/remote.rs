@@ -8,7 +8,6 @@ use crate::client::{Client, ErrorKind, REQUEST_ID_REUSED};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::{self, flag};
 use clap::{Args, Subcommand};
 use millpool_locales::{Locale, Translator, dated};
 use millpool_proto::v1::{
@@ -16,6 +15,7 @@ use millpool_proto::v1::{
     MachineState, OpenSessionRequest, OpenSessionResponse, OperateRequest, OperateResponse, OperationState,
     RemoteCommand as Asked, RemoteVerb, RemoteVerdict, Session, SessionView, UploadProgramRequest,
 };
+use millpool_tables::values::{self, flag};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -56,7 +56,7 @@ Examples:
   millpool remote start s000007
   millpool remote pause s000007
   millpool remote show s000007")]
-pub enum RemoteCommand {
+pub(crate) enum RemoteCommand {
     /// Open a session; this closes any earlier session on the machine
     Open {
         /// The booking, e.g. b000042
@@ -140,7 +140,7 @@ pub enum RemoteCommand {
         #[command(flatten)]
         ask: AskArgs,
         /// How long the consent lasts, at most 8h
-        #[arg(long = "for", value_name = "DURATION", value_parser = flag(parse::duration_s), default_value = "10m")]
+        #[arg(long = "for", value_name = "DURATION", value_parser = flag(values::duration_s), default_value = "10m")]
         span: u32,
     },
     /// Withdraw consent (the plant's member only)
@@ -149,11 +149,11 @@ pub enum RemoteCommand {
 
 /// What every command of a session takes.
 #[derive(Args, Debug)]
-pub struct AskArgs {
+pub(crate) struct AskArgs {
     /// The session, e.g. s000007
     session: String,
     /// How long the command is valid, at most 30s; after that it is not sent to the machine
-    #[arg(long, value_name = "DURATION", value_parser = flag(parse::duration_s), default_value = "5s")]
+    #[arg(long, value_name = "DURATION", value_parser = flag(values::duration_s), default_value = "5s")]
     valid: u32,
     #[command(flatten)]
     repeat: RepeatArgs,
@@ -161,7 +161,7 @@ pub struct AskArgs {
 
 /// And what puts a job on the list.
 #[derive(Args, Debug)]
-pub struct ProgramArgs {
+pub(crate) struct ProgramArgs {
     #[command(flatten)]
     ask: AskArgs,
     /// Program name, as the machine knows it
@@ -177,7 +177,7 @@ pub struct ProgramArgs {
 
 /// And what is about a program in quarantine.
 #[derive(Args, Debug)]
-pub struct SealedArgs {
+pub(crate) struct SealedArgs {
     #[command(flatten)]
     ask: AskArgs,
     /// The program's name
@@ -187,7 +187,7 @@ pub struct SealedArgs {
 }
 
 /// Runs `remote`.
-pub async fn run(command: &RemoteCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(command: &RemoteCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     use RemoteVerb as Verb;
     match command {
         RemoteCommand::Open { booking, operation, repeat } => {
@@ -439,7 +439,7 @@ async fn list(
 }
 
 /// Why a session ended. The stored text has its times in seconds, so one with times is taken from the catalogue.
-fn closed_because(session: &Session, clock: &parse::Clock) -> String {
+fn closed_because(session: &Session, clock: &values::Clock) -> String {
     let (stored, typed) = (&session.closed_because, session.typed_closed_because.as_ref());
     match typed.and_then(|typed| typed.to_message()).map(|message| message.worded(stored)) {
         Some(message) if dated(&message) != *stored => {
@@ -449,7 +449,7 @@ fn closed_because(session: &Session, clock: &parse::Clock) -> String {
     }
 }
 
-fn sheet(sessions: &[Session], clock: &parse::Clock) -> Sheet {
+fn sheet(sessions: &[Session], clock: &values::Clock) -> Sheet {
     let mut sheet =
         Sheet::new(&["SESSION", "BOOKING", ">OP", "MACHINE", "HOLDER", "OPENED", "UNTIL", "ENDED"]);
     for session in sessions {
@@ -507,7 +507,7 @@ async fn at_hand(client: &Client, booking: &str) -> Result<u32, Failure> {
 }
 
 /// What the machine is at, and how far the session's operation is, in words.
-fn in_view(view: &SessionView, clock: &parse::Clock) -> (String, String) {
+fn in_view(view: &SessionView, clock: &values::Clock) -> (String, String) {
     let state = view.machine_state().as_str_name().trim_start_matches("MACHINE_STATE_").to_lowercase();
     let since = match view.machine_state() {
         MachineState::Unknown => String::new(),

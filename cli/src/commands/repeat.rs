@@ -7,17 +7,17 @@
 use super::Context;
 use crate::display;
 use crate::failure::Failure;
-use crate::parse::Clock;
 use clap::Args;
 use jiff::Timestamp;
 use millpool_proto::v1::GetPolicyRequest;
+use millpool_tables::values::Clock;
 
 /// An id is taken for forgotten this much sooner, seconds: clocks differ, and a request may be on its way for a while.
 const MARGIN_S: i64 = 300;
 
 /// The flag of every command that changes something.
 #[derive(Args, Clone, Debug)]
-pub struct RepeatArgs {
+pub(crate) struct RepeatArgs {
     /// Request id of an earlier attempt whose outcome is unknown; retrying with it is safe
     #[arg(long, value_name = "ID")]
     request_id: Option<String>,
@@ -25,12 +25,12 @@ pub struct RepeatArgs {
 
 impl RepeatArgs {
     /// Whether an earlier try is named.
-    pub fn is_repeated(&self) -> bool {
+    pub(crate) fn is_repeated(&self) -> bool {
         self.request_id.is_some()
     }
 
     /// The id that was named, or a fresh one; and the clock by which the request's times are to be read.
-    pub fn request(&self, clock: &Clock) -> (String, Clock) {
+    pub(crate) fn request(&self, clock: &Clock) -> (String, Clock) {
         let Some(id) = &self.request_id else {
             return (format!("at{}-{:016x}", clock.now_s(), rand::random::<u64>()), clock.clone());
         };
@@ -49,7 +49,7 @@ impl RepeatArgs {
 }
 
 /// Refuses to repeat what coordinators may have forgotten: it would be done once more.
-pub async fn still_known(context: &Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn still_known(context: &Context<'_>) -> Result<(), Failure> {
     let Some(id) = context.earlier_try() else { return Ok(()) };
     let Some(first) = made_at(id) else { return Ok(()) };
     let answer = context.client()?.get_policy(GetPolicyRequest::default()).await;

@@ -6,12 +6,12 @@ use super::{Context, machine_names};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
-use crate::parse::{self, Clock, When, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     BookSlotRequest, ExtendSlotRequest, HourlyMachine, ListSlotsRequest, ListSlotsResponse, Machine, Order,
     PutHourlyMachineRequest, SlotRequest,
 };
+use millpool_tables::values::{self, Clock, When, flag};
 
 /// The distance between a machine's starts, seconds.
 const STEP_S: i64 = 1800;
@@ -62,7 +62,7 @@ pub(crate) struct ListArgs {
     #[arg(long)]
     class: Option<String>,
     /// A multiple of 30m, at most 24h
-    #[arg(long, value_name = "DURATION", value_parser = flag(parse::some_duration_s), required_unless_present = "replace")]
+    #[arg(long, value_name = "DURATION", value_parser = flag(values::some_duration_s), required_unless_present = "replace")]
     length: Option<u32>,
     /// The earliest start [default: now]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
@@ -86,10 +86,10 @@ pub(crate) struct BookArgs {
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     start: When,
     /// A multiple of 30m, at most 24h
-    #[arg(long, value_name = "DURATION", value_parser = flag(parse::some_duration_s))]
+    #[arg(long, value_name = "DURATION", value_parser = flag(values::some_duration_s))]
     length: u32,
     /// The most that it may cost, with any fee for --replace
-    #[arg(long, value_name = "CNY", value_parser = flag(parse::some_money_fen))]
+    #[arg(long, value_name = "CNY", value_parser = flag(values::some_money_fen))]
     at_most: Option<i64>,
     /// Your own reference
     #[arg(long, value_name = "TEXT")]
@@ -111,13 +111,13 @@ pub(crate) struct ExtendArgs {
     /// The slot
     booking: String,
     /// The time to add, a multiple of 30m; without it, shows how much is free
-    #[arg(long, value_name = "DURATION", value_parser = flag(parse::some_duration_s))]
+    #[arg(long, value_name = "DURATION", value_parser = flag(values::some_duration_s))]
     by: Option<u32>,
     /// The most that it may add to the price
-    #[arg(long, value_name = "CNY", requires = "by", value_parser = flag(parse::some_money_fen))]
+    #[arg(long, value_name = "CNY", requires = "by", value_parser = flag(values::some_money_fen))]
     at_most: Option<i64>,
     /// Show the added price without changing anything
-    #[arg(long, alias = "preview")]
+    #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
     repeat: RepeatArgs,

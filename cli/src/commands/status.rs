@@ -6,7 +6,6 @@ use crate::client::{Client, ClientError};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use clap::Args;
 use millpool_locales::Locale;
 use millpool_proto::v1::{
     Consistency, FindingSubject, GetPlanRequest, GetStatusRequest, GetStatusResponse, Node, PlanSummary,
@@ -17,30 +16,17 @@ use std::time::Duration;
 /// The longest that one node is waited for.
 const NODE_PATIENCE: Duration = Duration::from_secs(2);
 
-/// Show the nodes, the leader, replication progress, plan statistics and warnings.
-#[derive(Args, Debug)]
-pub struct StatusArgs {}
-
 /// A node of the cluster, and what it says of itself, where it could be asked.
 pub(super) struct Asked {
     pub(super) node: Node,
     pub(super) answer: Result<GetStatusResponse, String>,
 }
 
-/// Runs it.
-pub async fn run(context: &mut Context<'_>) -> Result<(), Failure> {
-    run_in(Locale::English, context).await
-}
-
-/// The same, with the warnings in this language.
-pub(crate) async fn run_in(locale: Locale, context: &mut Context<'_>) -> Result<(), Failure> {
+/// Runs `status`. The warnings are shown in `locale`.
+pub(crate) async fn run(locale: Locale, context: &mut Context<'_>) -> Result<(), Failure> {
     let (client, view, nodes) = survey(context.client()?).await?;
     let plan = plan(&client, context.output.clock.now_s()).await;
-    let mut warnings = match with_checks(&nodes) {
-        _ if !view.commit.is_empty() => findings::known(&client, &mut context.output).await?,
-        Some(node) => findings::known(&alone(&client, node)?, &mut context.output).await?,
-        None => Vec::new(),
-    };
+    let mut warnings = findings::known(&client, &mut context.output).await?;
     if context.output.json {
         let nodes = nodes.iter().map(node_json).collect::<Result<Vec<_>, Failure>>()?;
         let plan = match &plan {
@@ -72,12 +58,6 @@ pub(crate) async fn run_in(locale: Locale, context: &mut Context<'_>) -> Result<
         findings::print(&warnings, &context.translator(locale), &mut context.output)?;
     }
     Ok(())
-}
-
-/// A responding node whose release has checks. Those are the releases that show their commit.
-pub(super) fn with_checks(nodes: &[Asked]) -> Option<&Node> {
-    let has_checks = |asked: &&Asked| asked.answer.as_ref().is_ok_and(|status| !status.commit.is_empty());
-    nodes.iter().find(has_checks).map(|asked| &asked.node)
 }
 
 /// Asks every node. Answers with a client of the one that knows most, what that one says of the cluster, and what each says.
@@ -254,7 +234,6 @@ fn sheet(view: &GetStatusResponse, nodes: &[Asked]) -> Sheet {
         }
         sheet.toned(row);
     }
-    sheet.drop_if_empty(&["COMMIT"]);
     sheet
 }
 
@@ -291,7 +270,7 @@ fn figures(plan: &PlanSummary, output: &Output) -> [(&'static str, String); 4] {
 }
 
 /// The last optimisation in one line.
-pub fn optimisation(plan: &PlanSummary, output: &Output) -> String {
+pub(crate) fn optimisation(plan: &PlanSummary, output: &Output) -> String {
     let Some(last) = &plan.last_optimisation else { return "none yet".to_owned() };
     format!(
         "{} ({}): {} → {}, bound {}, gap {}, {} moved, took {} ms",
@@ -300,13 +279,8 @@ pub fn optimisation(plan: &PlanSummary, output: &Output) -> String {
         display::amount(last.cost_before_fen),
         display::amount(last.cost_fen),
         display::amount(last.bound_fen),
-        gap(last.cost_fen, last.bound_fen),
+        display::gap(last.cost_fen, last.bound_fen),
         last.moved,
         last.took_ms
     )
-}
-
-/// The gap between a cost and its bound, as a share of the cost.
-pub fn gap(cost_fen: i64, bound_fen: i64) -> String {
-    display::gap(cost_fen, bound_fen)
 }

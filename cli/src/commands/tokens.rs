@@ -7,11 +7,11 @@ use super::repeat::RepeatArgs;
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
-use crate::parse::flag;
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     AccessToken, CreateTokenRequest, Duty, ListTokensRequest, ListTokensResponse, RevokeTokenRequest, Rights,
 };
+use millpool_tables::values::flag;
 
 /// The first name of a duty is the one that is shown.
 const DUTIES: [(&str, Duty); 6] = [

@@ -1,6 +1,5 @@
 //! `millpool watch`: a live stream of booking or plan changes that survives node failures.
 
-use super::status::gap;
 use super::{Context, json_of};
 use crate::client::WatchEvent;
 use crate::client::watch::{Follow, Watch};
@@ -27,7 +26,7 @@ Examples:
 With --json each line is an API message, or a gap marker that is followed by the current state:
   {\"compacted\":{\"compacted_revision\":130001,\"start_revision\":123456}}
 Changes from start_revision until now are not shown; compacted_revision is the oldest revision still retained.")]
-pub struct WatchArgs {
+pub(crate) struct WatchArgs {
     /// Only this booking, e.g. b000042
     #[arg(conflicts_with = "plan")]
     booking: Option<String>,
@@ -43,7 +42,7 @@ pub struct WatchArgs {
 }
 
 /// Runs it.
-pub async fn run(args: &WatchArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(args: &WatchArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let client = context.client()?;
     let start_revision = args.from;
     if args.plan {
@@ -245,7 +244,7 @@ fn plan_changed(
         return Ok(changes);
     }
     let last = plan.last_optimisation.as_ref();
-    let gap = last.map_or("–".to_owned(), |last| gap(last.cost_fen, last.bound_fen));
+    let gap = last.map_or("–".to_owned(), |last| display::gap(last.cost_fen, last.bound_fen));
     let risk = match display::promises_in_danger(&plan) {
         None => String::new(),
         Some(words) => output.paint(Tone::Bad, &format!(", {words}")),

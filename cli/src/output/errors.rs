@@ -5,13 +5,13 @@ use crate::client::{ClientError, ErrorKind};
 use crate::display::legible;
 use crate::failure::Failure;
 use crate::output::{Output, printable};
-use crate::parse::Clock;
+use millpool_tables::values::Clock;
 use std::io;
 use tonic::Code;
 
 impl Failure {
     /// Prints it for people, on the stream of notices.
-    pub fn print(&self, output: &mut Output) -> io::Result<()> {
+    pub(crate) fn print(&self, output: &mut Output) -> io::Result<()> {
         match self {
             Self::Client(told) => {
                 let mut message = headline(told, &output.clock);
@@ -101,11 +101,14 @@ fn advise(error: &ClientError, output: &mut Output) -> io::Result<()> {
             "Use a name that the certificate has, in --endpoints or --tls-server-name, or ask the operator to \
              add this one (millpool-scheduler renew --name)."
         ),
-        (ErrorKind::Unavailable, _) if error.details.code != Code::DataLoss => writeln!(
-            output.notices,
-            "Set the coordinators with --endpoints, MILLPOOL_ENDPOINTS or the configuration file. If they \
+        // A coordinator that gave a reason has been reached.
+        (ErrorKind::Unavailable, _) if error.details.code != Code::DataLoss && error.reason().is_empty() => {
+            writeln!(
+                output.notices,
+                "Set the coordinators with --endpoints, MILLPOOL_ENDPOINTS or the configuration file. If they \
              use TLS, set their certificate authority (CA) with --ca or MILLPOOL_CA."
-        ),
+            )
+        }
         // A questioned report has its own advice.
         (ErrorKind::Refused, _)
             if error.metadata("confirmable").is_some() && error.metadata("field") != Some("confirmed") =>

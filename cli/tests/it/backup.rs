@@ -106,12 +106,3 @@ async fn an_owner_or_hash_that_is_a_path_is_refused() {
         assert_eq!(std::fs::read_dir(folder.path()).unwrap().count(), 1, "only the state is written");
     }
 }
-
-#[tokio::test]
-async fn an_older_coordinator_has_no_drawings() {
-    let pool = Pool::new();
-    pool.cluster.state.lock().unwrap().predates_drawings = true;
-    let (ran, folder) = back_up(&pool, &[]).await;
-    assert_eq!((ran.exit_code, ran.notices.as_str()), (0, ""));
-    assert_eq!(std::fs::read_dir(folder.path()).unwrap().count(), 1);
-}

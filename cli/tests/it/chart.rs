@@ -2,8 +2,8 @@
 
 use crate::fake::sample;
 use jiff::{Timestamp, tz::TimeZone};
+use millpool_cli::Clock;
 use millpool_cli::gantt::{Grouping, svg};
-use millpool_cli::parse::Clock;
 use millpool_cli::spent;
 use millpool_proto::v1::*;
 use quick_xml::{Reader, events::Event};

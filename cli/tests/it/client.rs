@@ -404,3 +404,17 @@ async fn tls_trusts_the_ca_that_was_named_and_no_other() {
     assert!(Client::new(plain).unwrap().book(order()).await.is_err());
     assert_eq!(cluster.state.lock().unwrap().bookings.len(), 1);
 }
+
+#[tokio::test]
+async fn a_stopped_node_does_not_hide_the_cause_that_another_gave() {
+    let cluster = Cluster::new(sample::state());
+    let (leader, mut stopped) = (cluster.start(1), cluster.start(2));
+    leader.fail_next([Fault::Upgrading]);
+    stopped.kill();
+
+    let client = Client::new(ClientOptions { attempts_max: 2, ..options(&[&leader, &stopped]) }).unwrap();
+    let error = client.book(BookRequest::default()).await.unwrap_err();
+
+    assert_eq!((error.kind, error.reason()), (ErrorKind::Unavailable, "UPGRADING"));
+    assert_eq!((&error.details.endpoint, error.details.attempts), (&leader.address, 2));
+}

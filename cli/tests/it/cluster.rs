@@ -18,10 +18,10 @@ async fn status_shows_nodes_and_plan() {
     expect![[r#"
         test-pool leader 1, term 3, revision 1240
 
-        NODE ADDRESS ROLE VERSION APPLIED LAG SNAPSHOT STATE HASH AGENTS
-        ────────────────────────────────────────────────────────────────────────────────────────────────────
-        1 node1:7400 leader 0.1.0 1,240 0 1,000 7f3a0c119d2e4b58 4
-        2 node2:7400 follower 0.1.0 1,237 3 1,000 7f3a0c119d2e4b58 0
+        NODE ADDRESS ROLE VERSION APPLIED LAG SNAPSHOT STATE HASH AGENTS COMMIT
+        ──────────────────────────────────────────────────────────────────────────────────────────────────────────────
+        1 node1:7400 leader 0.1.0 1,240 0 1,000 7f3a0c119d2e4b58 4 9a0c8af
+        2 node2:7400 follower 0.1.0 1,237 3 1,000 7f3a0c119d2e4b58 0 9a0c8af
         3 node3:7400 follower offline
 
         state 2 members, 3 plants, 12 machines, 9 offers, 61 bookings, 310 request ids
@@ -50,7 +50,10 @@ async fn status_names_the_leader_of_the_latest_term_whoever_answers_first() {
         ran.notices,
         "Node 1 reports a different leader or none in term 3; it may be partitioned from the others\n"
     );
-    assert_eq!((two.calls(), pool.node.calls()), (vec!["GetStatus", "GetPlan"], vec!["GetStatus"]));
+    assert_eq!(
+        (two.calls(), pool.node.calls()),
+        (vec!["GetStatus", "GetPlan", "ListFindings"], vec!["GetStatus"])
+    );
     let json = pool.run(&["status", "--json"]).await.json();
     assert_eq!(
         (&json["status"]["leader_id"], &json["nodes"][0]["status"]["leader_id"]),

@@ -274,16 +274,6 @@ async fn a_dry_run_shows_the_money_and_changes_nothing() {
 }
 
 #[tokio::test]
-async fn an_older_coordinator_does_not_apply_the_dry_run_of_a_report() {
-    let pool = pool();
-    pool.cluster.state.lock().unwrap().predates_previews = true;
-    let ran = run(&pool, "report down m --reason why --dry-run").await;
-    assert!(ran.exit_code == 2 && ran.notices.contains("cannot preview a report"), "{}", ran.notices);
-    assert_eq!(run(&pool, "report up m").await.exit_code, 0);
-    assert_eq!(pool.cluster.state.lock().unwrap().reports.len(), 1);
-}
-
-#[tokio::test]
 async fn track_shows_who_is_waited_for_and_what_is_disputed() {
     let pool = pool();
     pool.shows(&["track", ID, "--movements"], expect![[r#"

@@ -31,6 +31,6 @@ async fn a_model_gives_the_flags_of_its_stock() {
 async fn naming_the_control_ends_the_doubt() {
     let guessed = inspect("@huazhong.nc").await.answers;
     assert!(guessed.contains("line 5: this block suggests a Huazhong control"), "{guessed}");
-    let chosen = inspect("@huazhong.nc --control HNC --machine lathe --unit mm --json").await.json();
+    let chosen = inspect("@huazhong.nc --control HUAZHONG --machine lathe --unit mm --json").await.json();
     assert_eq!(["dialect", "warnings"].map(|field| chosen[field].to_string()), ["\"huazhong\"", "[]"]);
 }

@@ -67,11 +67,11 @@ async fn an_order_file_takes_what_the_flags_take() {
 
     let utf_16: Vec<u8> =
         "\u{feff}".encode_utf16().chain(TOML.encode_utf16()).flat_map(u16::to_le_bytes).collect();
-    assert_eq!(sent("order.txt", &utf_16, &[]).await, order);
+    assert_eq!(sent("order.toml", &utf_16, &[]).await, order);
     let gbk = b"{\"material\": \"\xc2\xc1\xba\xcf\xbd\xf0\"}";
     let flags =
         ["--quantity", "２０", "--op", "outside wait=1d", "--op", "mill run=6m", "--machines-max", "3"];
-    let order = sent("order.json", gbk, &flags).await;
+    let order = sent("order.txt", gbk, &flags).await;
     assert_eq!((&order["material"], &order["quantity"]), (&json!("铝合金"), &json!(20)));
     assert_eq!((&order["wait_before_s"], &order["machines_max"]), (&json!(DAY_S), &json!(3)));
     assert_eq!(order["route"][0]["pause"], "PAUSE_RULE_AUTOMATIC");

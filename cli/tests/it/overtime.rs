@@ -54,15 +54,6 @@ async fn an_unclear_premium_is_refused() {
 }
 
 #[tokio::test]
-async fn a_coordinator_that_drops_the_premium_is_asked_to_withdraw_the_offer() {
-    let pool = Pool::new();
-    pool.cluster.state.lock().unwrap().predates_overtime = true;
-    let ran = offer(&pool, &["--premium=50%"]).await;
-    assert!(ran.exit_code == 1 && ran.notices.contains("does not know overtime"), "{}", ran.notices);
-    assert_eq!(pool.node.calls().last(), Some(&"WithdrawOffer"));
-}
-
-#[tokio::test]
 async fn the_evenings_to_staff_are_listed() {
     let pool = Pool::new();
     let own = Overtime {

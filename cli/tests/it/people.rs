@@ -50,7 +50,6 @@ async fn each_command_sends_its_action() {
         ("sign-out purchasing", PersonAction::SignOut, "", false),
         ("disable purchasing", PersonAction::Disable, "", false),
         ("enable purchasing", PersonAction::Enable, "", false),
-        ("remove purchasing", PersonAction::Remove, "", false),
     ] {
         let ran = people(&pool, words).await;
         assert!(ran.exit_code == 0 && ran.answers.contains("purchasing"), "{words}: {}", ran.notices);
@@ -61,6 +60,23 @@ async fn each_command_sends_its_action() {
         );
     }
     assert_eq!(people(&pool, "disable unknown").await.exit_code, 1);
+}
+
+#[tokio::test]
+async fn only_a_removal_takes_the_flags_for_tokens_and_the_last_administrator() {
+    let pool = Pool::new();
+    for (flags, is_set) in [("", false), (" --revoke-tokens --confirm-last", true)] {
+        let ran = people(&pool, &format!("remove purchasing{flags}")).await;
+        assert_eq!(ran.answers, "Removed purchasing.\n", "{}", ran.notices);
+
+        let sent = pool.cluster.state.lock().unwrap().person_removals.pop().unwrap();
+        assert_eq!(
+            (sent.login.as_str(), sent.revoke_tokens, sent.confirm_last),
+            ("purchasing", is_set, is_set)
+        );
+    }
+
+    assert_eq!(people(&pool, "disable purchasing --revoke-tokens").await.exit_code, 2);
 }
 
 #[tokio::test]

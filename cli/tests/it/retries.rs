@@ -96,6 +96,19 @@ fn a_write_that_ctrl_c_breaks_off_dies_of_the_signal() {
 }
 
 #[tokio::test]
+async fn a_write_is_retried_during_an_upgrade_and_then_shows_the_cause() {
+    let pool = Pool::new();
+    pool.node.fail_next(vec![Fault::Upgrading; 3]);
+    let booked = pool.run(&with_order(&["book"])).await;
+    assert_eq!(booked.exit_code, 0, "{}", booked.notices);
+
+    pool.node.fail_next(vec![Fault::Upgrading; 100]);
+    let ran = pool.run(&with_order(&["book", "--timeout", "2s"])).await;
+    assert_eq!(ran.exit_code, 3, "{}", ran.notices);
+    assert!(ran.notices.ends_with("upgrade the remaining nodes [UPGRADING]\n"), "{}", ran.notices);
+}
+
+#[tokio::test]
 async fn how_runs_end() {
     let pool = Pool::new();
     pool.node.fail_next([Fault::Refused]);

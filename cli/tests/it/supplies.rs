@@ -29,7 +29,6 @@ async fn an_amendment_switches_one_supply_and_keeps_the_others() {
 #[tokio::test]
 async fn a_quote_says_what_is_included() {
     let (pool, command) = (Pool::new(), with_order(&["quote", "--with-material"]));
-    assert!(pool.run(&command).await.notices.contains("include no material"));
     let amounts = SupplyAmounts { material_fen: 51_200, ..Default::default() };
     pool.cluster.state.lock().unwrap().options[0].price.as_mut().unwrap().supplies = Some(amounts);
     let ran = pool.run(&command).await;

@@ -24,7 +24,6 @@ async fn what_was_typed_wrong_is_named() {
         (&["principals", "put", "x", "--role", "boss"], "expected buyer, member"),
         (&["offers", "withdraw"], "<ID>"),
         (&["list", "--reference", " "], "expected a reference"),
-        (&["list", "--reference", "PO-1"], "cannot look up references"),
         (&["quotations", "book", "Q1", "--line", "0"], "expected a line from 1"),
         (&["fly"], "unrecognized subcommand 'fly'"),
     ];
@@ -130,7 +129,7 @@ async fn help_and_completions() {
         Commands for finance and auditors:
           charges      Show a booking's charges and their evidence
           statement    Show or save a buyer's or member's monthly statement
-          disputes     Dispute a statement's line: list, open, resolve
+          disputes     Dispute a statement's line: list, open, answer, resolve, reverse
           billing      Keep the books: months, settlement, close, pay, reverse, correct, earlier, journal
           terms        Show or change the policy's commercial rules: fees, VAT, credits and credit limits
           value        Show what sharing is worth: income, ownership

@@ -92,7 +92,6 @@ impl Agents {
     }
 
     /// The same with another time limit.
-    #[doc(hidden)]
     pub async fn stop_within(mut self, limit: Duration) -> anyhow::Result<()> {
         terminate(&self.process)?;
         let stopped = tokio::time::timeout(limit, self.process.wait()).await;

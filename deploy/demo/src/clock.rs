@@ -31,7 +31,6 @@ impl AllianceClock {
 
     /// A clock that reads `alliance_ms`, or up to `scale` ms more, when the wall reads `wall_ms`. With scale 1 it is the wall
     /// clock.
-    #[doc(hidden)]
     pub fn reading(alliance_ms: i64, wall_ms: i64, scale: i64) -> Self {
         if scale <= 1 {
             return Self::wall();

@@ -29,8 +29,6 @@ const ATTEMPT_WAIT: Duration = Duration::from_secs(5);
 /// The settings of the demo's nodes. Its solver must make progress on a busy machine, and leaves the other cores to the nodes.
 const DEMO_SETTINGS: [(&str, &str); 4] =
     [("demo", "true"), ("solver-priority", "normal"), ("solver-threads", "1"), ("backups", "nodes")];
-/// The format of log and snapshots before the newest one.
-pub const FORMER_FORMAT: u32 = 19;
 
 /// Where a node stands.
 #[derive(Clone, Debug)]
@@ -87,8 +85,6 @@ pub struct Options {
 pub enum Version {
     /// The one that was built.
     Present,
-    /// The one that was built, held at the former format of log and snapshots.
-    HeldBack,
     /// Another binary.
     Binary(PathBuf),
 }
@@ -146,7 +142,6 @@ impl Cluster {
     }
 
     /// The same for the demo. Unlike a fault run, it never takes a slow node for a dead one, and waits up to [`PATIENCE`].
-    #[doc(hidden)]
     pub fn start_demo(options: Options) -> anyhow::Result<Self> {
         Self::launch(options, true)
     }
@@ -179,7 +174,6 @@ impl Cluster {
     }
 
     /// Kills all nodes, and starts them on their storage with changed options.
-    #[doc(hidden)]
     pub async fn restart(&mut self, change: impl FnOnce(&mut Options)) -> anyhow::Result<()> {
         // An orderly stop would wait for a successor to the leader.
         for mut process in self.nodes.iter_mut().filter_map(|node| node.process.take()) {
@@ -190,7 +184,6 @@ impl Cluster {
     }
 
     /// The nodes' clock.
-    #[doc(hidden)]
     pub fn clock(&self) -> AllianceClock {
         self.options.clock
     }
@@ -263,9 +256,6 @@ impl Cluster {
                 set("peer-ca", file("ca.pem".to_owned()));
                 set("operator-token-file", file("operator.token".to_owned()));
             }
-        }
-        if node.version == Version::HeldBack {
-            set("format-max", FORMER_FORMAT.to_string());
         }
         if !node.joins {
             set("initial-cluster", members.join(","));

@@ -16,11 +16,9 @@ pub mod alliance;
 pub mod checks;
 pub mod clock;
 pub mod cluster;
-#[doc(hidden)]
 pub mod everyday;
 pub mod interrupt;
 pub mod ledger;
-#[doc(hidden)]
 pub mod patience;
 pub mod ports;
 pub mod setup;

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 const AT_ONCE: usize = 16;
 
 /// Creates the members and their plants in an empty alliance.
-pub async fn create_plants(client: &Client, alliance: &Alliance) -> Result<(), ClientError> {
+pub(crate) async fn create_plants(client: &Client, alliance: &Alliance) -> Result<(), ClientError> {
     let members = alliance.members.iter().map(async |member| {
         client
             .put_member(PutMemberRequest { member: Some(member.clone()), ..Default::default() })

@@ -49,13 +49,11 @@ impl Orders {
     }
 
     /// Whether every third order asks the plants for material and delivery.
-    #[doc(hidden)]
     pub fn with_supplies(self, has_supplies: bool) -> Self {
         Self { has_supplies, ..self }
     }
 
     /// Whether a third of the requests ask for the fastest option. If not, those ask for the cheapest.
-    #[doc(hidden)]
     pub fn with_fastest(self, asks_for_fastest: bool) -> Self {
         Self { asks_for_fastest, ..self }
     }

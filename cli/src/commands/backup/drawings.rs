@@ -9,7 +9,6 @@ use std::fs::DirBuilder;
 use std::io::{self, Write as _};
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
-use tonic::Code;
 
 /// What a backup of drawings found.
 #[derive(Default)]
@@ -42,10 +41,6 @@ pub(super) async fn save(
             Err(Failure::Client(error)) if is_cut(&error) && attempts < ATTEMPTS_MAX => {
                 output.notice(format!("retrying: {error}"))?;
                 attempts += 1;
-            }
-            // An older coordinator has no drawings.
-            Err(Failure::Client(error)) if error.details.code == Code::Unimplemented => {
-                break Ok(Summary::default());
             }
             done => break done,
         }

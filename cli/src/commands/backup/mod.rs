@@ -28,7 +28,7 @@ cluster, as the user that runs the coordinator:
 
 Example:
   millpool backup /backups/millpool-$(date +%FT%H%M).backup")]
-pub struct BackupArgs {
+pub(crate) struct BackupArgs {
     /// The file to write; it must not exist
     file: PathBuf,
     /// Back up this node's local state, even without a quorum [default: any node, with every acknowledged write]
@@ -37,7 +37,7 @@ pub struct BackupArgs {
 }
 
 /// Runs it.
-pub async fn run(args: &BackupArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(args: &BackupArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let client = context.client()?;
     let (client, consistency) = match &args.at {
         Some(at) => (client.at(at)?, Some(Consistency { serializable: true, min_revision: 0 })),
@@ -178,7 +178,7 @@ async fn receive_once(
 }
 
 /// A restore is not asked of a running cluster, since it makes one.
-pub fn elsewhere(file: Option<&Path>) -> Failure {
+pub(crate) fn elsewhere(file: Option<&Path>) -> Failure {
     let file = file.map_or("FILE".to_owned(), |file| file.display().to_string());
     Failure::Usage(format!(
         "restoring a backup starts a new cluster. Run this on its first coordinator, as the user that \

@@ -1,14 +1,13 @@
 //! `millpool audit`: checkpoints, exported statements and their verification.
 
-use super::{AccountArgs, MonthArgs, account_name, english, save, statement};
+use super::{AccountArgs, MonthArgs, english, save, statement};
 use crate::client::{Client, ClientError};
 use crate::commands::pages::{LimitArgs, gather, notice_rest};
 use crate::commands::{Context, json_of, repeat::RepeatArgs};
-use crate::display::{self, money};
+use crate::display::{self, account_name, money};
 use crate::failure::Failure;
 use crate::json;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::Clock;
 use crate::verify::{self, Unverified};
 use clap::{Args, Subcommand};
 use millpool_audit::{Checkpoint, Continuity, History, Signed};
@@ -17,7 +16,8 @@ use millpool_proto::v1::{
     Actor, ExportStatementRequest, ExportStatementResponse, GetCheckpointRequest, LedgerItem,
     ListAuditRecordsRequest, RotateSigningKeyRequest,
 };
-use millpool_tables::{billing::labels, text::decode};
+use millpool_tables::billing::labels;
+use millpool_tables::values::Clock;
 use serde_json::{Value, json};
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -90,7 +90,9 @@ pub(crate) async fn run(command: &AuditCommand, context: &mut Context<'_>) -> Re
 
 fn read<T>(file: &Path, bytes_max: u64, parse: impl FnOnce(&str) -> Result<T, String>) -> Result<T, String> {
     let bytes = millpool_files::read_up_to(file, bytes_max).map_err(|error| error.to_string());
-    bytes.and_then(|bytes| parse(&decode(&bytes)?)).map_err(|why| format!("{}: {why}", file.display()))
+    let parsed =
+        bytes.and_then(|bytes| parse(&millpool_files::decode(&bytes).map_err(|why| why.to_string())?));
+    parsed.map_err(|why| format!("{}: {why}", file.display()))
 }
 
 fn read_kept(file: &Path) -> Result<History, String> {
@@ -209,11 +211,7 @@ async fn export(
         consistency: None,
     };
     let export = client.export_statement(request).await.map_err(|error| account.explain(error))?;
-    let mut saved = json_of("ExportStatementResponse", &export)?;
-    // Released verifiers refuse a field that they do not know, even an empty one.
-    if let Some(statement) = saved["statement"].as_object_mut().filter(|it| it["parts"] == json!([])) {
-        statement.retain(|name, _| name != "parts");
-    }
+    let saved = json_of("ExportStatementResponse", &export)?;
     save(&files.statement, format!("{saved:#}\n"), output)?;
     check(&export, &kept, output)
 }

@@ -1,22 +1,22 @@
 //! `millpool disputes`.
 
-use super::{AccountArgs, account_name};
+use super::AccountArgs;
 use crate::commands::pages::{LimitArgs, gather, notice_rest};
 use crate::commands::{Context, repeat::RepeatArgs};
-use crate::display::{amount, money};
+use crate::display::{account_name, amount, money};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
-use crate::parse::{self, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     AnswerDisputeRequest, Dispute, ListDisputesRequest, ListDisputesResponse, OpenDisputeRequest,
     ResolveDisputeRequest, ReverseRulingRequest,
 };
 use millpool_tables::billing::labels;
+use millpool_tables::values::{self, flag};
 
 /// The subcommands of `disputes`.
 #[derive(Subcommand, Debug)]
-pub enum DisputesCommand {
+pub(crate) enum DisputesCommand {
     /// List disputes
     List {
         /// Only unresolved ones
@@ -43,51 +43,15 @@ pub enum DisputesCommand {
         #[arg(long)]
         from_alliance: bool,
     },
-}
-
-/// All subcommands of `disputes`.
-#[derive(Subcommand, Debug)]
-pub(crate) enum AllDisputesCommand {
-    #[command(flatten)]
-    Basic(DisputesCommand),
     /// Answer a buyer's dispute of your charge, before the operator rules
     Answer(LineArgs),
     /// Take back a ruling with its credit; the dispute is then open again
     Reverse(LineArgs),
 }
 
-pub(crate) async fn run_any(command: &AllDisputesCommand, context: &mut Context<'_>) -> Result<(), Failure> {
-    match command {
-        AllDisputesCommand::Basic(command) => run(command, context).await,
-        AllDisputesCommand::Answer(line) => {
-            let request = AnswerDisputeRequest {
-                request_id: context.request(&line.repeat).0,
-                entry_id: line.entry,
-                answer: line.reason.clone(),
-            };
-            let done = context.client()?.answer_dispute(request).await?;
-            context
-                .output
-                .answer("AnswerDisputeResponse", &done, |output| print(done.dispute.as_slice(), output))
-        }
-        AllDisputesCommand::Reverse(line) => {
-            let request = ReverseRulingRequest {
-                account: Some(line.account.required()?),
-                request_id: context.request(&line.repeat).0,
-                entry_id: line.entry,
-                reason: line.reason.clone(),
-            };
-            let done = context.client()?.reverse_ruling(request).await?;
-            context
-                .output
-                .answer("ReverseRulingResponse", &done, |output| print(done.dispute.as_slice(), output))
-        }
-    }
-}
-
 /// A line of a statement, and the reason for a request about it.
 #[derive(Args, Debug)]
-pub struct LineArgs {
+pub(crate) struct LineArgs {
     /// The number in the statement's ENTRY column
     entry: u64,
     #[command(flatten)]
@@ -103,11 +67,11 @@ pub struct LineArgs {
 }
 
 fn credit_fen(text: &str) -> Result<i64, String> {
-    parse::money_fen(text).map_err(|accepted| format!("0 to 10,000,000,000 {accepted}"))
+    values::money_fen(text).map_err(|accepted| format!("0 to 10,000,000,000 {accepted}"))
 }
 
 /// Runs `disputes`.
-pub async fn run(command: &DisputesCommand, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(command: &DisputesCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     let client = context.client()?;
     match command {
         DisputesCommand::List { open, limit } => {
@@ -159,6 +123,29 @@ pub async fn run(command: &DisputesCommand, context: &mut Context<'_>) -> Result
             context.output.answer("ResolveDisputeResponse", &resolved, |output| {
                 print(resolved.dispute.as_slice(), output)
             })
+        }
+        DisputesCommand::Answer(line) => {
+            let request = AnswerDisputeRequest {
+                request_id: context.request(&line.repeat).0,
+                entry_id: line.entry,
+                answer: line.reason.clone(),
+            };
+            let done = client.answer_dispute(request).await?;
+            context
+                .output
+                .answer("AnswerDisputeResponse", &done, |output| print(done.dispute.as_slice(), output))
+        }
+        DisputesCommand::Reverse(line) => {
+            let request = ReverseRulingRequest {
+                account: Some(line.account.required()?),
+                request_id: context.request(&line.repeat).0,
+                entry_id: line.entry,
+                reason: line.reason.clone(),
+            };
+            let done = client.reverse_ruling(request).await?;
+            context
+                .output
+                .answer("ReverseRulingResponse", &done, |output| print(done.dispute.as_slice(), output))
         }
     }
 }

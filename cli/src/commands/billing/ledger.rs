@@ -1,23 +1,22 @@
 //! `millpool billing`, and those of its subcommands that post entries.
 
-use super::{AccountArgs, account_name, month_end, receivables};
+use super::{AccountArgs, month_end, receivables};
 use crate::commands::{Context, repeat::RepeatArgs};
-use crate::display::money;
+use crate::display::{account_name, money};
 use crate::failure::Failure;
-use crate::parse::{self, flag};
 use clap::{Args, Subcommand};
 use jiff::civil::{Date, Time};
 use millpool_proto::v1::{
     AccountKind, BillEarlierBookingsRequest, CorrectUsageRequest, PaymentDirection, RecordPaymentRequest,
     ReversePaymentRequest,
 };
+use millpool_tables::values::{self, flag};
 
 /// The subcommands of `billing`.
 #[derive(Subcommand, Debug)]
 pub(crate) enum BillingCommand {
     /// List the billing months, with your balance and credit limit
     Months,
-    #[command(visible_alias = "preview")]
     Settlement(month_end::SettlementArgs),
     Close(month_end::CloseArgs),
     Pay(PayArgs),
@@ -27,7 +26,6 @@ pub(crate) enum BillingCommand {
     Journal(month_end::JournalArgs),
     Details(receivables::DetailsArgs),
     /// List unpaid balances by how long they are overdue
-    #[command(visible_alias = "overdue", alias = "aging")]
     Ageing,
 }
 
@@ -51,7 +49,7 @@ pub(crate) async fn run(command: &BillingCommand, context: &mut Context<'_>) -> 
 #[command(
     after_help = "Example:\n  millpool billing pay --buyer tern --amount 1,234.56 --reference 20270205-0017"
 )]
-pub struct PayArgs {
+pub(crate) struct PayArgs {
     #[command(flatten)]
     account: AccountArgs,
     /// The amount, above 0
@@ -67,7 +65,7 @@ pub struct PayArgs {
     #[arg(long, value_name = "TEXT")]
     note: Option<String>,
     /// The day on which the bank booked it [default: today]
-    #[arg(long, value_name = "DATE", value_parser = flag(parse::date))]
+    #[arg(long, value_name = "DATE", value_parser = flag(values::date))]
     value_date: Option<Date>,
     /// Accept a payment that is questioned as a likely typing error
     #[arg(long)]
@@ -78,7 +76,7 @@ pub struct PayArgs {
 
 fn payment_fen(text: &str) -> Result<i64, String> {
     let accepted = "0.01 to 10,000,000,000 CNY with at most two decimals; use --refund for money that went the other way";
-    parse::some_money_fen(text).map_err(|_| accepted.to_owned())
+    values::some_money_fen(text).map_err(|_| accepted.to_owned())
 }
 
 async fn pay(args: &PayArgs, context: &mut Context<'_>) -> Result<(), Failure> {
@@ -106,7 +104,7 @@ async fn pay(args: &PayArgs, context: &mut Context<'_>) -> Result<(), Failure> {
 
 /// Reverse a payment that was recorded by mistake.
 #[derive(Args, Debug)]
-pub struct ReverseArgs {
+pub(crate) struct ReverseArgs {
     #[command(flatten)]
     account: AccountArgs,
     /// The payment's reference
@@ -137,15 +135,15 @@ async fn reverse(args: &ReverseArgs, context: &mut Context<'_>) -> Result<(), Fa
 #[command(
     after_help = "Example:\n  millpool billing correct b000042/0 --setup 20m --run 1h30m --reason 'finish reported late'"
 )]
-pub struct CorrectArgs {
+pub(crate) struct CorrectArgs {
     /// The booking and operation as 'millpool charges' shows them; b000042/0 is the first operation
     #[arg(value_parser = flag(operation))]
     operation: (String, u32),
     /// The setup time, changeover included
-    #[arg(long, value_name = "DURATION", allow_hyphen_values = true, value_parser = flag(parse::duration_s))]
+    #[arg(long, value_name = "DURATION", allow_hyphen_values = true, value_parser = flag(values::duration_s))]
     setup: u32,
     /// The run time of the whole lot
-    #[arg(long, value_name = "DURATION", allow_hyphen_values = true, value_parser = flag(parse::duration_s))]
+    #[arg(long, value_name = "DURATION", allow_hyphen_values = true, value_parser = flag(values::duration_s))]
     run: u32,
     /// The reason, which the buyer sees
     #[arg(long, value_name = "TEXT")]
@@ -180,9 +178,9 @@ async fn correct(args: &CorrectArgs, context: &mut Context<'_>) -> Result<(), Fa
 
 /// Bill bookings that closed before billing began; without --post, only a preview.
 #[derive(Args, Debug)]
-pub struct EarlierArgs {
+pub(crate) struct EarlierArgs {
     /// Only bookings that closed on or after this day
-    #[arg(long, value_name = "DATE", value_parser = flag(parse::date))]
+    #[arg(long, value_name = "DATE", value_parser = flag(values::date))]
     since: Option<Date>,
     /// Post the charges in the open month
     #[arg(long)]

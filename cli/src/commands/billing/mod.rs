@@ -1,29 +1,28 @@
 //! The billing commands, and the flags that they share.
 
-pub mod audit;
-pub mod disputes;
-pub mod ledger;
+pub(crate) mod audit;
+pub(crate) mod disputes;
+pub(crate) mod ledger;
 mod month_end;
 mod receivables;
-pub mod statement;
-pub mod terms;
-pub mod value;
+pub(crate) mod statement;
+pub(crate) mod terms;
+pub(crate) mod value;
 
 use crate::client::ClientError;
 use crate::failure::Failure;
 use crate::output::Output;
-use crate::parse::{self, flag};
 use clap::{Args, ValueEnum};
 use millpool_proto::v1::{Account, AccountKind};
-use millpool_tables::billing::labels;
+use millpool_tables::values::{self, flag};
 use millpool_tables::write::{Format, Language};
 use std::path::Path;
 
 /// The `--month` flag.
 #[derive(Args, Debug)]
-pub struct MonthArgs {
+pub(crate) struct MonthArgs {
     /// The billing month, e.g. 2027-01 [default: the one that takes new entries]
-    #[arg(long, value_parser = flag(parse::month))]
+    #[arg(long, value_parser = flag(values::month))]
     month: Option<String>,
 }
 
@@ -36,7 +35,7 @@ impl MonthArgs {
 /// The flags that name an account.
 #[derive(Args, Debug)]
 #[group(multiple = false)]
-pub struct AccountArgs {
+pub(crate) struct AccountArgs {
     /// A buyer's account
     #[arg(long, value_name = "ID")]
     buyer: Option<String>,
@@ -89,12 +88,6 @@ impl AccountArgs {
 
 fn english(label: &str) -> &str {
     Language::English.choose(label)
-}
-
-/// An account in words: "Buyer tern".
-pub fn account_name(account: Option<&Account>) -> String {
-    let id = account.map_or("", |account| &account.id);
-    format!("{} {id}", english(labels::account(account))).trim_end().to_owned()
 }
 
 fn has_ending(file: &Path, ending: &str) -> bool {

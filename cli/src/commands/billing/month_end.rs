@@ -1,18 +1,18 @@
 //! `millpool billing months`, `settlement`, `close` and `journal`.
 
-use super::{MonthArgs, account_name, english, save, sheet_format};
+use super::{MonthArgs, english, save, sheet_format};
 use crate::commands::pages::{LimitArgs, gather};
 use crate::commands::{Context, export::Lang, repeat::RepeatArgs};
-use crate::display::{self, amount, money};
+use crate::display::{self, account_name, amount, money};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::{self, flag};
 use clap::Args;
 use millpool_proto::v1::{
     CloseMonthRequest, GetSettlementRequest, ListJournalRequest, ListJournalResponse, ListMonthsRequest,
     Settlement,
 };
 use millpool_tables::billing::{self, labels};
+use millpool_tables::values::{self, flag};
 use std::path::PathBuf;
 
 pub(super) async fn months(context: &mut Context<'_>) -> Result<(), Failure> {
@@ -43,7 +43,7 @@ pub(super) async fn months(context: &mut Context<'_>) -> Result<(), Failure> {
 
 /// Show who pays whom; for an open month, a preview of its close.
 #[derive(Args, Debug)]
-pub struct SettlementArgs {
+pub(crate) struct SettlementArgs {
     #[command(flatten)]
     month: MonthArgs,
     /// Also save it as .xlsx or .csv
@@ -116,9 +116,9 @@ fn print_incomplete_members(settlement: &Settlement, output: &mut Output) -> Res
 
 /// Close a month; this cannot be undone.
 #[derive(Args, Debug)]
-pub struct CloseArgs {
+pub(crate) struct CloseArgs {
     /// The month, e.g. 2027-01
-    #[arg(long, value_parser = flag(parse::month))]
+    #[arg(long, value_parser = flag(values::month))]
     month: String,
     /// Close the current month before its end; later entries go to the next
     #[arg(long)]
@@ -140,7 +140,7 @@ pub(super) async fn close(args: &CloseArgs, context: &mut Context<'_>) -> Result
 /// Export a month's entries as an hledger journal.
 #[derive(Args, Debug)]
 #[command(after_help = "Example:\n  millpool billing journal --month 2027-01 | hledger -f - balance")]
-pub struct JournalArgs {
+pub(crate) struct JournalArgs {
     #[command(flatten)]
     month: MonthArgs,
     /// Save it instead of printing it

@@ -1,13 +1,13 @@
 //! `millpool billing details` and `ageing`.
 
-use super::{AccountArgs, account_name};
+use super::AccountArgs;
 use crate::commands::{Context, repeat::RepeatArgs};
-use crate::display::{amount, percent};
+use crate::display::{account_name, amount, percent};
 use crate::failure::Failure;
 use crate::output::Sheet;
-use crate::parse::{self, flag};
 use clap::Args;
 use millpool_proto::v1::{GetAgeingRequest, GetBillingProfileRequest, PutBillingProfileRequest};
+use millpool_tables::values::{self, flag};
 
 /// Show or change your details on statements; an operator's are those of the issuer.
 #[derive(Args, Debug)]
@@ -33,7 +33,7 @@ pub(crate) struct DetailsArgs {
     #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=365))]
     payment_days: Option<u32>,
     /// For a member: the VAT rate on its invoices to the alliance, e.g. 13% or 1%
-    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(parse::percent_bp))]
+    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(values::percent_bp))]
     vat: Option<u32>,
     /// The first month of that rate; it must not be closed [default: the current month]
     #[arg(long, value_name = "YYYY-MM", requires = "vat")]

@@ -1,8 +1,8 @@
 //! `millpool statement` and `millpool charges`.
 
-use super::{AccountArgs, MonthArgs, account_name, english, has_ending, save, sheet_format};
+use super::{AccountArgs, MonthArgs, english, has_ending, save, sheet_format};
 use crate::commands::{Context, export::Lang, machine_names};
-use crate::display::{self, amount, duration, money};
+use crate::display::{self, account_name, amount, duration, money};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
 use clap::Args;
@@ -22,7 +22,7 @@ Buyers and members get their own statement without naming it. An open month is p
 Examples:
   millpool statement --month 2027-01 --buyer tern
   millpool statement --month 2027-01 --output january.xlsx --lang zh")]
-pub struct StatementArgs {
+pub(crate) struct StatementArgs {
     #[command(flatten)]
     month: MonthArgs,
     #[command(flatten)]
@@ -39,7 +39,7 @@ pub struct StatementArgs {
 }
 
 /// Runs `statement`.
-pub async fn run(args: &StatementArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(args: &StatementArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let sheet = args.output.as_deref().filter(|file| !has_ending(file, "html"));
     let format = sheet.map(|file| sheet_format(file, ".html, .xlsx or .csv")).transpose()?;
     let request =
@@ -206,7 +206,7 @@ fn basis(item: &LedgerItem, detail: Option<&EntryDetail>) -> String {
     facts.join("\n")
 }
 
-/// Adds a closed booking's total to the text that shows it. A coordinator without billing is not an error here.
+/// Adds a closed booking's total to the text that shows it. Charges that the caller cannot read are left out.
 pub(crate) async fn print_charged(
     booking: Option<&Booking>,
     context: &mut Context<'_>,
@@ -229,13 +229,13 @@ pub(crate) async fn print_charged(
 
 /// Show a booking's charges and their evidence.
 #[derive(Args, Debug)]
-pub struct ChargesArgs {
+pub(crate) struct ChargesArgs {
     /// The booking, e.g. b000042
     booking: String,
 }
 
 /// Runs `charges`.
-pub async fn charges(args: &ChargesArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn charges(args: &ChargesArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let request = GetChargesRequest { booking_id: args.booking.clone(), consistency: None };
     let charges = context.client()?.get_charges(request).await?;
     let machines = machine_names::for_table(context).await;

@@ -4,9 +4,10 @@ use crate::commands::{Context, put::set, repeat::RepeatArgs};
 use crate::display::{duration, money, percent};
 use crate::failure::Failure;
 use crate::output::Output;
-use crate::parse::{self, flag};
 use clap::Args;
+use millpool_messages::Message;
 use millpool_proto::v1::{CommercialRules, CommercialTerms, CreditLimit, GetPolicyRequest, PutPolicyRequest};
+use millpool_tables::values::{self, flag};
 
 /// Show or change the policy's commercial rules: fees, VAT, credits and credit limits.
 #[derive(Args, Debug)]
@@ -17,30 +18,30 @@ Examples:
   millpool terms --suggested --fee 2%
   millpool terms --fee 3% --vat 13% --cancellation-fee 20% --cancellation-window 2d
   millpool terms --credit-limit 50,000 --buyer-limit tern=200,000")]
-pub struct TermsArgs {
+pub(crate) struct TermsArgs {
     /// Give each rule that is off its suggested value; other flags take precedence
     #[arg(long)]
     suggested: bool,
     /// The alliance's share of a member's income before VAT
-    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(parse::percent_bp))]
+    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(values::percent_bp))]
     fee: Option<u32>,
     /// The VAT that all prices include
-    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(parse::percent_bp))]
+    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(values::percent_bp))]
     vat: Option<u32>,
     /// The share of a cancelled operation's price that the buyer pays
-    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(parse::percent_bp))]
+    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(values::percent_bp))]
     cancellation_fee: Option<u32>,
     /// Charge that fee only for work that starts within this time
-    #[arg(long, value_name = "DURATION", value_parser = flag(parse::duration_s))]
+    #[arg(long, value_name = "DURATION", value_parser = flag(values::duration_s))]
     cancellation_window: Option<u32>,
     /// The buyer's credit for each started day after the promised time
-    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(parse::percent_bp))]
+    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(values::percent_bp))]
     late_credit: Option<u32>,
     /// The most that this credit can reach
-    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(parse::percent_bp))]
+    #[arg(long, value_name = "PERCENT", allow_hyphen_values = true, value_parser = flag(values::percent_bp))]
     late_credit_max: Option<u32>,
     /// The most that a buyer may owe, open bookings included
-    #[arg(long, value_name = "CNY", allow_hyphen_values = true, value_parser = flag(parse::money_fen))]
+    #[arg(long, value_name = "CNY", allow_hyphen_values = true, value_parser = flag(values::money_fen))]
     credit_limit: Option<i64>,
     /// One buyer's own limit; ID=0 requires payment in advance, and ID=default removes it
     #[arg(long, value_name = "ID=CNY", value_parser = flag(buyer_limit))]
@@ -49,9 +50,10 @@ pub struct TermsArgs {
     repeat: RepeatArgs,
 }
 
-fn buyer_limit(text: &str) -> Result<(String, Option<i64>), String> {
-    let (buyer, limit) = text.split_once('=').ok_or("a buyer and a limit, e.g. tern=50,000")?;
-    Ok((buyer.to_owned(), if limit == "default" { None } else { Some(parse::money_fen(limit)?) }))
+fn buyer_limit(text: &str) -> Result<(String, Option<i64>), Message> {
+    let (buyer, limit) =
+        text.split_once('=').ok_or_else(|| Message::verbatim("a buyer and a limit, e.g. tern=50,000"))?;
+    Ok((buyer.to_owned(), if limit == "default" { None } else { Some(values::money_fen(limit)?) }))
 }
 
 impl TermsArgs {
@@ -76,7 +78,7 @@ impl TermsArgs {
 }
 
 /// Runs `terms`.
-pub async fn run(args: &TermsArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+pub(crate) async fn run(args: &TermsArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let client = context.client()?;
     let read = client.get_policy(GetPolicyRequest::default()).await?;
     let mut policy = read.policy.unwrap_or_default();
@@ -86,11 +88,7 @@ pub async fn run(args: &TermsArgs, context: &mut Context<'_>) -> Result<(), Fail
     let rules = args.applied_to(match &read.suggested_commercial {
         _ if !args.suggested => current.clone(),
         Some(suggested) => completed(&current, suggested),
-        None => {
-            return Err(Failure::Usage(
-                "--suggested needs an operator's token and coordinators of 0.3.0".to_owned(),
-            ));
-        }
+        None => return Err(Failure::Usage("--suggested needs an operator's token".to_owned())),
     });
     if rules != current {
         policy.commercial = Some(rules.clone());
@@ -155,7 +153,7 @@ fn print(
 }
 
 /// The terms that are on, as names and texts.
-pub fn rows(terms: Option<CommercialTerms>) -> Vec<(&'static str, String)> {
+pub(crate) fn rows(terms: Option<CommercialTerms>) -> Vec<(&'static str, String)> {
     let terms = terms.unwrap_or_default();
     let window = match terms.cancellation_window_s {
         0 => "the cancelled work".to_owned(),
@@ -183,7 +181,7 @@ pub fn rows(terms: Option<CommercialTerms>) -> Vec<(&'static str, String)> {
 }
 
 /// The same with the credit limits.
-pub fn rule_rows(rules: &CommercialRules) -> Vec<(&'static str, String)> {
+pub(crate) fn rule_rows(rules: &CommercialRules) -> Vec<(&'static str, String)> {
     let general = (rules.credit_limit_fen > 0).then(|| money(rules.credit_limit_fen));
     let own =
         rules.credit_limits.iter().map(|limit| format!("{} for {}", money(limit.limit_fen), limit.buyer_id));

@@ -5,11 +5,11 @@ use crate::commands::{Context, put::set};
 use crate::display::{amount, duration, grouped, money, percent, share};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
-use crate::parse::{self, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     CompareOwnershipRequest, CompareOwnershipResponse, GetMachineIncomeRequest, MachineIncome, RateSource,
 };
+use millpool_tables::values::{self, flag};
 
 /// A share of less available time says nothing about a month.
 const AVAILABLE_MIN_S: i64 = 3600;
@@ -32,7 +32,7 @@ pub(crate) async fn run(command: &ValueCommand, context: &mut Context<'_>) -> Re
 
 /// Show a member's income and the utilisation gained, per machine.
 #[derive(Args, Debug)]
-pub struct IncomeArgs {
+pub(crate) struct IncomeArgs {
     #[command(flatten)]
     month: MonthArgs,
     /// The member [default: your own company]
@@ -92,36 +92,36 @@ The default assumptions are illustrative, and are printed with the result.
 
 Example:
   millpool value ownership --purchase 1,800,000 --years 8 --hours 200 1000 3000")]
-pub struct OwnershipArgs {
+pub(crate) struct OwnershipArgs {
     /// The buyer whose charges give the shared rate [default: your own company]
     #[arg(long, value_name = "ID")]
     buyer: Option<String>,
     /// Hours of use per year to compare at
-    #[arg(long, value_name = "N", num_args = 1.., value_parser = flag(parse::count))]
+    #[arg(long, value_name = "N", num_args = 1.., value_parser = flag(values::count))]
     hours: Vec<u32>,
     /// Use this cost of a shared hour
-    #[arg(long, value_name = "CNY", value_parser = flag(parse::some_money_fen))]
+    #[arg(long, value_name = "CNY", value_parser = flag(values::some_money_fen))]
     rate: Option<i64>,
     /// The machine's price with installation
-    #[arg(long, value_name = "CNY", value_parser = flag(parse::money_fen))]
+    #[arg(long, value_name = "CNY", value_parser = flag(values::money_fen))]
     purchase: Option<i64>,
     /// Years of depreciation
     #[arg(long, value_name = "N")]
     years: Option<u32>,
     /// Its value after those years, as a share of the price
-    #[arg(long, value_name = "PERCENT", value_parser = flag(parse::percent_bp))]
+    #[arg(long, value_name = "PERCENT", value_parser = flag(values::percent_bp))]
     residual: Option<u32>,
     /// Yearly interest on the average capital
-    #[arg(long, value_name = "PERCENT", value_parser = flag(parse::percent_bp))]
+    #[arg(long, value_name = "PERCENT", value_parser = flag(values::percent_bp))]
     interest: Option<u32>,
     /// Yearly maintenance and insurance, as a share of the price
-    #[arg(long, value_name = "PERCENT", value_parser = flag(parse::percent_bp))]
+    #[arg(long, value_name = "PERCENT", value_parser = flag(values::percent_bp))]
     maintenance: Option<u32>,
     /// Staff, floor space and software per year
-    #[arg(long, value_name = "CNY", value_parser = flag(parse::money_fen))]
+    #[arg(long, value_name = "CNY", value_parser = flag(values::money_fen))]
     fixed: Option<i64>,
     /// Power, tools and coolant per hour
-    #[arg(long, value_name = "CNY", value_parser = flag(parse::money_fen))]
+    #[arg(long, value_name = "CNY", value_parser = flag(values::money_fen))]
     running: Option<i64>,
 }
 

@@ -4,8 +4,8 @@
 use crate::commands::json_of;
 use crate::commands::status::{Asked, node_json};
 use crate::failure::Failure;
-use crate::parse::Clock;
 use millpool_proto::v1::{AgentFault, DiagnoseResponse, PlantAgent};
+use millpool_tables::values::Clock;
 use serde_json::{Value, json};
 use std::io::{Cursor, Write as _};
 use std::path::Path;

@@ -7,12 +7,13 @@ use crate::commands::details::DrawingFiles;
 use crate::commands::repeat::RepeatArgs;
 use crate::commands::{Context, consequences, machine_names};
 use crate::failure::Failure;
-use crate::parse::{self, Clock, When, flag};
 use clap::{Args, Subcommand, ValueEnum};
 use millpool_locales::Locale;
+use millpool_messages::Message;
 use millpool_proto::v1::{
     ActRequest, Action, Arranger, GetFulfilmentRequest, OperationTimes, Processor, Remedy,
 };
+use millpool_tables::values::{self, Clock, When, flag};
 use std::path::PathBuf;
 
 const FILES_MAX: usize = 6;
@@ -31,7 +32,7 @@ pub(crate) struct Step {
     #[arg(long)]
     file: Vec<PathBuf>,
     /// Show the resulting date, price, charges and credits without changing anything
-    #[arg(long, alias = "preview", conflicts_with = "file")]
+    #[arg(long, conflicts_with = "file")]
     dry_run: bool,
     #[command(flatten)]
     repeat: RepeatArgs,
@@ -43,7 +44,7 @@ pub(crate) struct Consent {
     #[command(flatten)]
     step: Step,
     /// The most that you agree to pay in addition, in CNY; 0 for a lower price
-    #[arg(long, value_name = "MONEY", value_parser = flag(parse::money_fen))]
+    #[arg(long, value_name = "MONEY", value_parser = flag(values::money_fen))]
     extra: i64,
 }
 
@@ -62,10 +63,10 @@ pub(crate) enum ActCommand {
         #[arg(long, value_name = "OP,SETUP,RUN", value_parser = flag(times), required_unless_present_any = ["one_off", "per_piece"])]
         times: Vec<OperationTimes>,
         /// A one-off cost such as a fixture, in CNY
-        #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen))]
+        #[arg(long, value_name = "MONEY", value_parser = flag(values::some_money_fen))]
         one_off: Option<i64>,
         /// A fixed price for each good piece, in CNY with VAT; supplies come on top
-        #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen))]
+        #[arg(long, value_name = "MONEY", value_parser = flag(values::some_money_fen))]
         per_piece: Option<i64>,
         /// Insist on a price that was questioned as a likely typing error
         #[arg(long)]
@@ -130,7 +131,7 @@ pub(crate) enum ActCommand {
         #[command(flatten)]
         step: Step,
         /// The pieces that have arrived in total; 0 reports that nothing has [default: all]
-        #[arg(long, value_name = "N", value_parser = flag(parse::count))]
+        #[arg(long, value_name = "N", value_parser = flag(values::count))]
         pieces: Option<u32>,
     },
     /// Buyer: let an unplaced lot wait for free time
@@ -174,7 +175,7 @@ pub(crate) enum ActCommand {
         #[command(flatten)]
         step: Step,
         /// The right number, which may be 0
-        #[arg(long, value_name = "N", value_parser = flag(parse::count))]
+        #[arg(long, value_name = "N", value_parser = flag(values::count))]
         pieces: u32,
     },
     /// Sender: report that pieces of an unsent transfer are missing, at your cost
@@ -194,10 +195,10 @@ pub(crate) enum ActCommand {
         #[command(flatten)]
         step: Step,
         /// The pieces that arrived, or for a rejection those that are good; it may be 0. For a backdated sending, 1 accepts it
-        #[arg(long, value_name = "N", value_parser = flag(parse::count), required_unless_present = "award")]
+        #[arg(long, value_name = "N", value_parser = flag(values::count), required_unless_present = "award")]
         pieces: Option<u32>,
         /// For claimed damages: the amount to pay, in CNY; it may be 0
-        #[arg(long, value_name = "MONEY", value_parser = flag(parse::money_fen), conflicts_with = "pieces")]
+        #[arg(long, value_name = "MONEY", value_parser = flag(values::money_fen), conflicts_with = "pieces")]
         award: Option<i64>,
         /// Who bears a transfer's missing pieces and delay [default: the sender if pieces are missing, else the receiver]
         #[arg(long, value_enum)]
@@ -209,7 +210,7 @@ pub(crate) enum ActCommand {
         #[command(flatten)]
         step: Step,
         /// For the plant: the finished pieces [default: as in its last progress report]
-        #[arg(long, value_name = "N", value_parser = flag(parse::count))]
+        #[arg(long, value_name = "N", value_parser = flag(values::count))]
         pieces: Option<u32>,
     },
     /// Buyer: claim the value of your lost material. Liable party: claim back what a wrong count has cost you
@@ -218,7 +219,7 @@ pub(crate) enum ActCommand {
         #[command(flatten)]
         step: Step,
         /// The amount, in CNY
-        #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen))]
+        #[arg(long, value_name = "MONEY", value_parser = flag(values::some_money_fen))]
         amount: i64,
     },
     /// Sender: ask the receiver to confirm that a transfer left earlier than is recorded
@@ -277,17 +278,17 @@ pub(crate) enum Party {
 
 /// The API reads 0 as all pieces, which is not what a person means by it.
 fn pieces(text: &str) -> Result<u32, String> {
-    parse::count(text).ok().filter(|count| *count > 0).ok_or_else(|| "a whole number from 1".to_owned())
+    values::count(text).ok().filter(|count| *count > 0).ok_or_else(|| "a whole number from 1".to_owned())
 }
 
-fn times(text: &str) -> Result<OperationTimes, String> {
+fn times(text: &str) -> Result<OperationTimes, Message> {
     let [operation, setup, run] = text.split([',', '，']).map(str::trim).collect::<Vec<_>>()[..] else {
-        return Err("an operation, its setup and its run time per piece, e.g. 1,30m,8m".to_owned());
+        return Err(Message::verbatim("an operation, its setup and its run time per piece, e.g. 1,30m,8m"));
     };
     Ok(OperationTimes {
-        operation: parse::count(operation)?,
-        setup_s: parse::duration_s(setup)?,
-        run_ms_per_piece: parse::duration_ms(run)?,
+        operation: values::count(operation)?,
+        setup_s: values::duration_s(setup)?,
+        run_ms_per_piece: values::duration_ms(run)?,
     })
 }
 

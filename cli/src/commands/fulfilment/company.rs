@@ -8,12 +8,12 @@ use crate::commands::repeat::RepeatArgs;
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
-use crate::parse::{self, flag};
 use clap::{Args, Subcommand, ValueEnum};
 use millpool_proto::v1::{
     Account, AccountKind, ChannelKind, Company, GetCompanyRequest, MemberName, NotificationChannel, Position,
     PutCompanyRequest, PutCompanyResponse, ReviewRule, Site,
 };
+use millpool_tables::values::{self, flag};
 use std::path::PathBuf;
 
 /// The flags with which an operator names a company.
@@ -104,7 +104,7 @@ fn review(text: &str) -> Result<(ReviewRule, i64), String> {
         "new-parts" => (ReviewRule::NewParts, 0),
         _ => (
             ReviewRule::AboveAmount,
-            parse::some_money_fen(text).map_err(|_| "none, all, new-parts or an amount in CNY")?,
+            values::some_money_fen(text).map_err(|_| "none, all, new-parts or an amount in CNY")?,
         ),
     })
 }
@@ -211,9 +211,7 @@ impl ChannelArgs {
             &self.lang.map(|lang| if matches!(lang, Lang::Zh) { "zh-CN" } else { "en" }),
         );
         if let Some(path) = &self.secret_file {
-            let text = millpool_files::read(path)
-                .map_err(|error| error.to_string())
-                .and_then(|bytes| millpool_tables::text::decode(&bytes));
+            let text = millpool_files::text(path);
             channel.secret =
                 text.map_err(|error| format!("--secret-file {}: {error}", path.display()))?.trim().to_owned();
         }

@@ -1,7 +1,7 @@
 //! Unread messages: their list in `todo`, and marking them as read.
 
 use super::words;
-use crate::commands::{Context, findings};
+use crate::commands::Context;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
 use millpool_proto::v1::{MarkMessagesReadRequest, UnreadMessages};
@@ -37,7 +37,7 @@ pub(super) async fn mark_read(unread: Vec<UnreadMessages>, context: &mut Context
     for UnreadMessages { booking_id, job_id, last_event, .. } in unread {
         let request = MarkMessagesReadRequest { request_id: String::new(), booking_id, job_id, last_event };
         if let Err(error) = client.mark_messages_read(request).await
-            && !findings::is_not_offered(&error)
+            && !error.is_denied()
         {
             return Ok(context
                 .output

@@ -98,7 +98,7 @@ async fn count_requests(
 
     let agents = match agents::list(client, &member).await {
         Ok(agents) => agents,
-        Err(Failure::Client(error)) if findings::is_not_offered(&error) => Vec::new(),
+        Err(Failure::Client(error)) if error.is_denied() => Vec::new(),
         Err(error) => {
             output.notice(format!("The requests for a count could not be read: {error}"))?;
             Vec::new()
@@ -127,7 +127,7 @@ fn billing_sheet(todos: &[BillingTodo]) -> Sheet {
     let mut sheet = Sheet::new(&["TO DO", ">CNY", "DUE", "COMMAND"]);
     for todo in todos {
         let (verb, command) = match todo.kind() {
-            BillingTodoKind::CloseMonth => ("close", "billing preview"),
+            BillingTodoKind::CloseMonth => ("close", "billing settlement"),
             BillingTodoKind::Pay => ("pay", "statement"),
             BillingTodoKind::Unspecified => ("check", "statement"),
         };

@@ -5,10 +5,10 @@ use crate::client::Client;
 use crate::commands::repeat::RepeatArgs;
 use crate::commands::{Context, consequences, machine_names};
 use crate::failure::Failure;
-use crate::parse::{self, Clock, When, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::report_work_request::Report;
 use millpool_proto::v1::{self, Fulfilment, GetFulfilmentRequest, ReportWorkRequest};
+use millpool_tables::values::{self, Clock, When, flag};
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum ReportCommand {
@@ -24,7 +24,7 @@ pub(crate) enum ReportCommand {
         #[command(flatten)]
         work: Work,
         /// Good pieces so far
-        #[arg(long, value_name = "N", value_parser = flag(parse::count))]
+        #[arg(long, value_name = "N", value_parser = flag(values::count))]
         good: u32,
         /// The expected end [default: estimated from the count and the clock]
         #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
@@ -38,10 +38,10 @@ pub(crate) enum ReportCommand {
         #[command(flatten)]
         work: Work,
         /// Good pieces
-        #[arg(long, value_name = "N", value_parser = flag(parse::count))]
+        #[arg(long, value_name = "N", value_parser = flag(values::count))]
         good: u32,
         /// Scrapped pieces
-        #[arg(long, value_name = "N", value_parser = flag(parse::count), default_value_t = 0)]
+        #[arg(long, value_name = "N", value_parser = flag(values::count), default_value_t = 0)]
         scrapped: u32,
         /// The real start, if it was reported late or not at all
         #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
@@ -54,7 +54,7 @@ pub(crate) enum ReportCommand {
         #[command(flatten)]
         work: Work,
         /// Scrapped pieces
-        #[arg(long, value_name = "N", value_parser = flag(parse::count))]
+        #[arg(long, value_name = "N", value_parser = flag(values::count))]
         pieces: u32,
         /// The reason, at most 200 characters
         #[arg(long, value_name = "TEXT")]
@@ -101,7 +101,7 @@ pub(crate) struct Work {
 #[derive(Args, Debug)]
 pub(crate) struct Sending {
     /// Show what the report would do to your pay without changing anything
-    #[arg(long, alias = "preview")]
+    #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
     repeat: RepeatArgs,
@@ -251,17 +251,7 @@ pub(crate) async fn run(command: &ReportCommand, context: &mut Context<'_>) -> R
         request.machine_id = machine_names::id(&client, &request.machine_id, "").await?;
     }
 
-    let response = if sending.dry_run {
-        client.preview_report(request).await
-    } else {
-        client.report_work(request).await
-    };
-    if sending.dry_run && response.as_ref().is_err_and(|error| error.metadata("field") == Some("request_id"))
-    {
-        return Err("--dry-run: this coordinator cannot preview a report; nothing has changed"
-            .to_owned()
-            .into());
-    }
+    let response = client.report_work(ReportWorkRequest { preview: sending.dry_run, ..request }).await;
     if response.as_ref().is_err_and(|error| error.metadata("field") == Some("confirmed")) {
         context.output.notice(match command {
             ReportCommand::Progress { .. } => "Correct --good or --until, or insist with --confirm.",

@@ -1,17 +1,17 @@
 //! The calls of an order import: planning and booking new lines as one list, and amending changed ones.
 
-use super::outcome::{State, finding, obstructed};
+use super::outcome::{State, obstructed};
 use crate::client::{Client, ClientError, ErrorKind, LIST_ORDERS_MAX};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::Output;
-use crate::parse::Clock;
 use millpool_messages::{Message, msg};
 use millpool_proto::v1::{
-    AmendBookingRequest, BookOrderListRequest, BookRequest, CancelOrderListRequest, GetBookingRequest,
-    ListedOrder, Objective, Order, OrderList, OrderListRow, PlanOrderListRequest, QuoteRequest, Terms,
+    AmendBookingRequest, BookOrderListRequest, CancelOrderListRequest, GetBookingRequest, ListedOrder,
+    Objective, OrderList, OrderListRow, PlanOrderListRequest, Terms,
 };
 use millpool_tables::orders::TableOrder;
+use millpool_tables::values::Clock;
 use prost::Message as _;
 use std::cell::RefCell;
 use tonic::Code;
@@ -21,25 +21,19 @@ const LIST_BYTES_MAX: usize = 5 << 19;
 /// How often a list is planned if changes of leader lose its preview.
 const ATTEMPTS_MAX: usize = 5;
 
-/// The request by which an import books a single order.
-pub fn book_request(order: &Order, request_id: String, objective: Objective) -> BookRequest {
-    let terms = Some(Terms { objective: objective.into(), ..Terms::default() });
-    BookRequest { request_id, order: Some(order.clone()), terms, ..BookRequest::default() }
-}
-
 pub(super) struct Importer<'a> {
-    pub client: &'a Client,
-    pub clock: &'a Clock,
-    pub objective: Objective,
-    pub name: String,
-    pub orders: &'a [TableOrder],
+    pub(crate) client: &'a Client,
+    pub(crate) clock: &'a Clock,
+    pub(crate) objective: Objective,
+    pub(crate) name: String,
+    pub(crate) orders: &'a [TableOrder],
     /// The id of the latest list, and the indices of its orders.
-    pub list: RefCell<Option<(String, Vec<usize>)>>,
+    pub(crate) list: RefCell<Option<(String, Vec<usize>)>>,
 }
 
 impl Importer<'_> {
     /// The new orders as lists within the limits, the earliest due dates first.
-    pub fn batches(&self, states: &[State]) -> Vec<Vec<usize>> {
+    pub(crate) fn batches(&self, states: &[State]) -> Vec<Vec<usize>> {
         let mut new: Vec<usize> = (0..states.len()).filter(|at| states[*at].request_id().is_some()).collect();
         new.sort_by_key(|at| (self.orders[*at].order.due_s, &self.orders[*at].order.reference));
         let (mut batches, mut batch, mut bytes) = (Vec::new(), Vec::new(), 0);
@@ -58,7 +52,7 @@ impl Importer<'_> {
     }
 
     /// Plans a batch unless the latest list is its plan, and books it if `book` is set.
-    pub async fn submit(
+    pub(crate) async fn submit(
         &self,
         batch: &[usize],
         book: bool,
@@ -68,9 +62,6 @@ impl Importer<'_> {
         let mut attempts = 1;
         loop {
             match self.as_list(batch, book, states, output).await {
-                Err(error) if error.details.code == Code::Unimplemented => {
-                    return self.singly(batch, book, states).await;
-                }
                 Err(error) if error.reason() == "UNKNOWN_ID" && attempts < ATTEMPTS_MAX => self.list.take(),
                 result => return Ok(result?),
             };
@@ -144,67 +135,26 @@ impl Importer<'_> {
                 ),
             },
             (.., Some((option, request_id))) => State::Quoted { option, notes: row.notes, request_id },
-            _ => State::Refused(finding(
-                order,
-                "",
-                msg!("table-cli-cancelled", "the list was cancelled; run the import again"),
-            )),
+            _ => State::Refused(
+                order
+                    .problem("", msg!("table-cli-cancelled", "the list was cancelled; run the import again")),
+            ),
         }
     }
 
     /// Stops the latest list. Returns whether nothing more will be booked.
-    pub async fn cancel(&self) -> bool {
+    pub(crate) async fn cancel(&self) -> bool {
         let Some((list_id, _)) = self.list.take() else { return true };
         self.client.cancel_order_list(CancelOrderListRequest { list_id: list_id.clone() }).await.is_ok()
             && self.client.await_order_list(&list_id, |_| {}).await.is_ok()
     }
 
-    /// Quotes or books order by order, for a coordinator of a release without lists.
-    async fn singly(&self, batch: &[usize], book: bool, states: &mut [State]) -> Result<(), Failure> {
-        for at in batch {
-            let order = &self.orders[*at];
-            let result = match &states[*at] {
-                State::New { request_id } => self.quote(order, request_id.clone()).await,
-                State::Quoted { request_id, option, .. } if book => {
-                    let request = BookRequest {
-                        commercial_terms: option.commercial_terms,
-                        ..book_request(&order.order, request_id.clone(), self.objective)
-                    };
-                    self.client
-                        .book(request)
-                        .await
-                        .map(|answer| State::Booked(answer.booking.unwrap_or_default(), answer.notes))
-                }
-                _ => continue,
-            };
-            states[*at] = result.or_else(|error| self.refused(order, error))?;
-        }
-        Ok(())
-    }
-
-    async fn quote(&self, order: &TableOrder, request_id: String) -> Result<State, ClientError> {
-        let quote =
-            self.client.quote(QuoteRequest { order: Some(order.order.clone()), consistency: None }).await?;
-        // The option that such a release books: the best of those that complete in time, else the soonest.
-        let in_time = quote.options.iter().filter(|option| option.completes_at_s <= order.order.due_s);
-        let best = in_time.min_by_key(|option| match self.objective {
-            Objective::Fastest => option.completes_at_s,
-            Objective::Greenest => option.carbon.as_ref().map_or(0, |carbon| carbon.total_g),
-            _ => option.price.map_or(0, |price| price.total_fen),
-        });
-        Ok(match (best.or(quote.options.first()), quote.obstacles.first()) {
-            (Some(option), _) => State::Quoted { option: option.clone(), notes: quote.notes, request_id },
-            (None, Some(obstacle)) => State::Refused(obstructed(order, obstacle)),
-            (None, None) => State::Refused(finding(
-                order,
-                "",
-                msg!("table-cli-no-hours", "the machines that could make it have no open hours"),
-            )),
-        })
-    }
-
     /// Previews or applies the amendment of a changed order.
-    pub async fn amend(&self, order: &TableOrder, request: AmendBookingRequest) -> Result<State, Failure> {
+    pub(crate) async fn amend(
+        &self,
+        order: &TableOrder,
+        request: AmendBookingRequest,
+    ) -> Result<State, Failure> {
         let terms = Some(Terms { objective: self.objective.into(), ..Terms::default() });
         let (applied, fee_max_fen) = (!request.preview, request.fee_max_fen);
         match self.client.amend_booking(AmendBookingRequest { terms, ..request }).await {
@@ -214,7 +164,7 @@ impl Importer<'_> {
                     "the change has a fee of {fee} CNY; accept it with --fee-at-most",
                     fee = display::amount(answer.fee_fen)
                 );
-                Ok(State::Refused(finding(order, "reference", message)))
+                Ok(State::Refused(order.problem("reference", message)))
             }
             Ok(answer) => Ok(State::Amended {
                 booking: answer.booking.unwrap_or_default(),
@@ -226,7 +176,7 @@ impl Importer<'_> {
     }
 
     /// Reads the amended bookings again, because one amendment can lower another's share of a delivery.
-    pub async fn refresh_amended(&self, states: &mut [State]) -> Result<(), Failure> {
+    pub(crate) async fn refresh_amended(&self, states: &mut [State]) -> Result<(), Failure> {
         for state in states {
             if let State::Amended { booking, .. } = state {
                 let request = GetBookingRequest { booking_id: booking.id.clone(), consistency: None };
@@ -261,11 +211,9 @@ impl Importer<'_> {
         typed: Option<Message>,
     ) -> State {
         let text = format!("{} ({reason})", display::legible(text, field, self.clock));
-        State::Refused(finding(
-            order,
-            field,
-            typed.map_or_else(|| Message::verbatim(&text), |typed| typed.worded(&text)),
-        ))
+        State::Refused(
+            order.problem(field, typed.map_or_else(|| Message::verbatim(&text), |typed| typed.worded(&text))),
+        )
     }
 }
 

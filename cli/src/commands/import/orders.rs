@@ -7,13 +7,14 @@ use super::{TableArgs, counted, drawings, unfinished};
 use crate::commands::{Context, export};
 use crate::failure::Failure;
 use crate::output::Output;
-use crate::parse::{self, flag};
 use clap::{ArgGroup, Args};
+use millpool_locales::Locale;
 use millpool_messages::msg;
 use millpool_proto::v1::{AmendBookingRequest, Booking, BookingStatus, Objective};
-use millpool_tables::Finding;
+use millpool_tables::Problem;
 use millpool_tables::booked::{Booked, Comparison, Standing};
 use millpool_tables::orders::{self, TableOrder};
+use millpool_tables::values::{self, flag};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 
@@ -23,7 +24,7 @@ const MISSING_PRINTED_MAX: usize = 50;
 /// The arguments of `import orders`.
 #[derive(Args, Debug)]
 #[command(group(ArgGroup::new("commit").args(["book", "amend"]).multiple(true)))]
-pub struct OrdersArgs {
+pub(crate) struct OrdersArgs {
     #[command(flatten)]
     table: TableArgs,
     /// Further files, such as routings, which are joined to the orders by part number
@@ -45,13 +46,15 @@ pub struct OrdersArgs {
     #[arg(long)]
     amend: bool,
     /// Accept a fee of up to this for each amendment, in CNY
-    #[arg(long, value_name = "MONEY", requires = "amend", value_parser = flag(parse::money_fen))]
+    #[arg(long, value_name = "MONEY", requires = "amend", value_parser = flag(values::money_fen))]
     fee_at_most: Option<i64>,
     #[command(flatten)]
     faulty: FaultyArgs,
     /// Attach the drawings in this folder whose names start with an order's part number
     #[arg(long, value_name = "FOLDER")]
     drawings: Option<PathBuf>,
+    #[command(flatten)]
+    mapping: MappingArgs,
 }
 
 impl OrdersArgs {
@@ -68,24 +71,14 @@ impl OrdersArgs {
     }
 }
 
-pub(super) async fn run(
-    args: &OrdersArgs,
-    mapping: &MappingArgs,
-    context: &mut Context<'_>,
-) -> Result<(), Failure> {
+pub(super) async fn run(args: &OrdersArgs, locale: Locale, context: &mut Context<'_>) -> Result<(), Failure> {
+    let mapping = &args.mapping.in_locale(locale);
     let mut reading =
         Reading::open("orders", &args.table, &args.more, mapping, context).await?.with(&args.faulty);
     let (clock, output) = (context.output.clock.clone(), &mut context.output);
     let pool = export::machines(&reading.client, "").await?;
     let parts = crate::commands::parts::library(&reading.client).await?;
-    let review = orders::review_with_library(
-        &reading.book,
-        &reading.catalogue,
-        &pool,
-        &parts,
-        &clock,
-        &reading.mapping,
-    );
+    let review = orders::review(&reading.book, &reading.catalogue, &pool, &parts, &clock, &reading.mapping);
     let Some((mut orders, mut notes)) = reading.checked(review, output)? else { return Ok(()) };
     let bookings = export::bookings(&reading.client, true).await?;
     let booked = Booked::new(&bookings, &reading.catalogue, &clock);
@@ -127,7 +120,7 @@ pub(super) async fn run(
         Ok(()) = tokio::signal::ctrl_c() => return Err(interrupted(&importer, output).await),
     };
 
-    let problems: Vec<Finding> = states.iter().filter_map(State::problem).cloned().collect();
+    let problems: Vec<Problem> = states.iter().filter_map(State::problem).cloned().collect();
     if output.json {
         let rows = orders
             .iter()

@@ -5,9 +5,9 @@ use crate::commands::json_of;
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use millpool_messages::{Message, msg};
+use millpool_messages::msg;
 use millpool_proto::v1::{Booking, BookingStatus, Note, Obstacle, Option as Choice, Order};
-use millpool_tables::Finding;
+use millpool_tables::Problem;
 use millpool_tables::booked::Standing;
 use millpool_tables::orders::{TableOrder, TableStep};
 use serde_json::{Value, json};
@@ -26,24 +26,17 @@ pub(super) enum State {
     Booked(Booking, Vec<Note>),
     Existing(Booking),
     /// It is booked with other content.
-    Changed(Booking, Finding),
+    Changed(Booking, Problem),
     /// The booking after its amendment, or as it would be.
     Amended {
         booking: Booking,
         notes: Vec<Note>,
         applied: bool,
     },
-    Refused(Finding),
+    Refused(Problem),
 }
 
-/// A message at the cell that an API field was read from.
-pub(super) fn finding(order: &TableOrder, field: &str, message: Message) -> Finding {
-    let problem = order.problem(field, message.english());
-    let message = message.worded(&problem.message);
-    Finding::new(problem, message)
-}
-
-pub(super) fn obstructed(order: &TableOrder, obstacle: &Obstacle) -> Finding {
+pub(super) fn obstructed(order: &TableOrder, obstacle: &Obstacle) -> Problem {
     let Obstacle { operation, requirement, asked, available, suggestions, .. } = obstacle;
     let mut message = format!("no machine meets {requirement} {asked}");
     if !available.is_empty() {
@@ -54,8 +47,7 @@ pub(super) fn obstructed(order: &TableOrder, obstacle: &Obstacle) -> Finding {
     }
     let is_of_order = ["size", "mass_g", "material", "excluded_plants"].contains(&requirement.as_str());
     let field = if is_of_order { requirement.clone() } else { format!("route[{operation}].{requirement}") };
-    finding(
-        order,
+    order.problem(
         &field,
         msg!("table-cli-obstacle", "no machine meets {requirement} {asked}", requirement, asked)
             .worded(message),
@@ -63,7 +55,7 @@ pub(super) fn obstructed(order: &TableOrder, obstacle: &Obstacle) -> Finding {
 }
 
 impl State {
-    pub fn of(order: &TableOrder, standing: &Standing) -> Self {
+    pub(crate) fn of(order: &TableOrder, standing: &Standing) -> Self {
         match standing {
             Standing::New { request_id } => Self::New { request_id: request_id.clone() },
             Standing::Same(booking) => Self::Existing((*booking).clone()),
@@ -76,13 +68,13 @@ impl State {
                     id = booking.id,
                     differences = differences.join(", ")
                 );
-                Self::Changed((*booking).clone(), finding(order, "reference", message))
+                Self::Changed((*booking).clone(), order.problem("reference", message))
             }
         }
     }
 
     /// The id under which it is still to be booked.
-    pub fn request_id(&self) -> Option<&str> {
+    pub(crate) fn request_id(&self) -> Option<&str> {
         match self {
             Self::New { request_id } | Self::Quoted { request_id, .. } => Some(request_id),
             _ => None,
@@ -105,7 +97,7 @@ impl State {
         }
     }
 
-    pub fn problem(&self) -> Option<&Finding> {
+    pub(crate) fn problem(&self) -> Option<&Problem> {
         match self {
             Self::Changed(_, problem) | Self::Refused(problem) => Some(problem),
             _ => None,
@@ -139,7 +131,7 @@ impl State {
         Some((booking.completes_at_s, promise.by_s, promise.price?.total_fen))
     }
 
-    pub fn json(&self, order: &TableOrder, standing: &Standing) -> Result<Value, Failure> {
+    pub(crate) fn json(&self, order: &TableOrder, standing: &Standing) -> Result<Value, Failure> {
         let mut value = json!({
             "reference": order.order.reference,
             "outcome": self.outcome().1.replace(' ', "_"),

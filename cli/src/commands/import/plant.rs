@@ -1,29 +1,29 @@
 //! Importing a plant's machines and calendar.
 
-use super::reading::{MappingArgs, Reading};
-use crate::display;
-
-use super::{PlantArgs, counted, tally, unfinished};
+use super::reading::Reading;
+use super::{CalendarArgs, MachinesArgs, TableArgs, counted, tally, unfinished};
 use crate::commands::holidays::{Owner, as_calendar};
 use crate::commands::{Context, export, impact, json_of};
+use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
-use crate::parse::shifts_text;
+use millpool_locales::Locale;
 use millpool_proto::v1::{
     DisturbedOperation, GetCalendarRequest, ImportMachinesRequest, ImportOutcome, ImportResult,
     PutCalendarRequest,
 };
 use millpool_tables::machines::{MachineRow, Plant};
-use millpool_tables::{Finding, calendar, machines};
+use millpool_tables::values::shifts_text;
+use millpool_tables::{Problem, calendar, machines};
 use serde_json::json;
 
 pub(super) async fn machines(
-    args: &PlantArgs,
-    mapping: &MappingArgs,
-    confirmed: bool,
+    args: &MachinesArgs,
+    locale: Locale,
     context: &mut Context<'_>,
 ) -> Result<(), Failure> {
-    let mut reading = Reading::open("machines", &args.table, &[], mapping, context).await?;
+    let mapping = args.mapping.in_locale(locale);
+    let mut reading = Reading::open("machines", &args.table, &[], &mapping, context).await?;
     let client = reading.client.clone();
     let output = &mut context.output;
     let request = GetCalendarRequest { plant_id: args.plant.clone(), consistency: None };
@@ -35,7 +35,7 @@ pub(super) async fn machines(
     let Some((rows, mut notes)) = reading.checked(review, output)? else { return Ok(()) };
 
     let request = ImportMachinesRequest {
-        confirmed,
+        confirmed: args.confirm,
         request_id: String::new(),
         plant_id: args.plant.clone(),
         machines: rows.iter().map(|row| row.imported.clone()).collect(),
@@ -45,14 +45,14 @@ pub(super) async fn machines(
     let answer = client.import_machines(request).await.map_err(|error| unfinished(error, output))?;
     let results = || rows.iter().zip(&answer.results);
     let refused = results().filter(|(_, result)| result.outcome() == ImportOutcome::Refused);
-    let problems: Vec<Finding> = refused
+    let problems: Vec<Problem> = refused
         .map(|(row, result)| {
             let message = display::legible(&result.message, &result.field, &output.clock);
             row.refusal(&ImportResult { message, ..result.clone() })
         })
         .collect();
     if !problems.is_empty() {
-        if problems.iter().any(|finding| finding.message.is_confirmable()) {
+        if problems.iter().any(|problem| problem.message.is_confirmable()) {
             output.notice("If the questioned rates are right, repeat the command with --confirm.")?;
         }
         return Err(reading.invalid(&problems, output));
@@ -115,7 +115,7 @@ pub(super) async fn machines(
     output.sheet(&sheet)?;
     let summary =
         format!("{}: {}", counted(rows.len(), "machine"), tally(answer.results.iter().map(outcome)));
-    conclude(args, &summary, &answer.disturbed, output)
+    conclude(&args.table, &summary, &answer.disturbed, output)
 }
 
 fn outcome(result: &ImportResult) -> &'static str {
@@ -127,22 +127,23 @@ fn outcome(result: &ImportResult) -> &'static str {
     }
 }
 
-/// Imports a plant's calendar, or only the days of `owner`.
+/// Imports a plant's calendar, or only the days of the alliance or a buyer.
 pub(super) async fn calendar(
-    args: &PlantArgs,
-    owner: Option<Owner>,
-    mapping: &MappingArgs,
+    args: &CalendarArgs,
+    locale: Locale,
     context: &mut Context<'_>,
 ) -> Result<(), Failure> {
-    let mut reading = Reading::open("calendar", &args.table, &[], mapping, context).await?;
+    let (owner, plant_id) = (args.whose.owner(), args.whose.plant_id());
+    let mapping = args.mapping.in_locale(locale);
+    let mut reading = Reading::open("calendar", &args.table, &[], &mapping, context).await?;
     let client = reading.client.clone();
     let output = &mut context.output;
-    let request = GetCalendarRequest { plant_id: args.plant.clone(), consistency: None };
+    let request = GetCalendarRequest { plant_id: plant_id.to_owned(), consistency: None };
     let mut old = match &owner {
         Some(owner) => as_calendar(owner.get(&client).await?.holidays),
         None => client.get_calendar(request).await?.calendar.unwrap_or_default(),
     };
-    old.plant_id.clone_from(&args.plant);
+    plant_id.clone_into(&mut old.plant_id);
     let review = calendar::review(&reading.book, &old, &reading.mapping);
     let Some((mut new, mut notes)) = reading.checked(review, output)? else { return Ok(()) };
     if owner.is_some() && !std::mem::take(&mut new.shifts).is_empty() {
@@ -200,8 +201,8 @@ pub(super) async fn calendar(
     if !sheet.is_empty() {
         output.sheet(&sheet)?;
     }
-    let name = owner.as_ref().map_or(args.plant.as_str(), Owner::name);
-    conclude(args, &format!("Calendar of {name}: {outcome}"), &disturbed, output)?;
+    let name = owner.as_ref().map_or(plant_id, Owner::name);
+    conclude(&args.table, &format!("Calendar of {name}: {outcome}"), &disturbed, output)?;
     Ok(impact::print(impact.as_ref(), output)?)
 }
 
@@ -210,16 +211,16 @@ fn disturbed_json(disturbed: &[DisturbedOperation]) -> Result<Vec<serde_json::Va
 }
 
 fn conclude(
-    args: &PlantArgs,
+    table: &TableArgs,
     summary: &str,
     disturbed: &[DisturbedOperation],
     output: &mut Output,
 ) -> Result<(), Failure> {
     output.line(format!(
         "{summary}.{}",
-        if args.table.dry_run { " This was a dry run: nothing was changed." } else { "" }
+        if table.dry_run { " This was a dry run: nothing was changed." } else { "" }
     ))?;
-    match (counted(disturbed.len(), "booked operation"), args.table.dry_run) {
+    match (counted(disturbed.len(), "booked operation"), table.dry_run) {
         _ if disturbed.is_empty() => Ok(()),
         (count, true) => {
             Ok(output.line(format!("It would displace {count}, which requires --accept-disturbance."))?)

@@ -11,7 +11,7 @@ use millpool_messages::{Message, msg};
 use millpool_proto::v1::{Catalogue, GetImportMappingRequest, PutImportMappingRequest};
 use millpool_tables::write::Language;
 use millpool_tables::{
-    FILE_BYTES_MAX, FILES_MAX, Faulty, Finding, MAPPING_BYTES_MAX, Mapping, Problem, Review, Workbook,
+    FILE_BYTES_MAX, FILES_MAX, Faulty, MAPPING_BYTES_MAX, Mapping, Problem, Review, Workbook,
 };
 use serde_json::{Value, json};
 use std::io::Read as _;
@@ -37,7 +37,7 @@ pub(crate) struct MappingArgs {
     confirm_layout: bool,
     /// Problems are printed in Chinese.
     #[arg(skip)]
-    pub chinese: bool,
+    chinese: bool,
 }
 
 /// The flags for orders that have errors.
@@ -53,13 +53,13 @@ pub(crate) struct FaultyArgs {
 
 /// An import whose files are open.
 pub(crate) struct Reading<'a> {
-    pub book: Workbook,
-    pub client: Client,
-    pub catalogue: Catalogue,
+    pub(crate) book: Workbook,
+    pub(crate) client: Client,
+    pub(crate) catalogue: Catalogue,
     /// The saved answers, overridden by those of `--mapping`.
-    pub mapping: Mapping,
+    pub(crate) mapping: Mapping,
     /// The problems of the orders that are left out.
-    pub left_out: Vec<Finding>,
+    pub(crate) left_out: Vec<Problem>,
     errors_file: Option<&'a Path>,
     saved: Mapping,
     to_save: Option<Mapping>,
@@ -86,7 +86,7 @@ pub(super) fn file_name(path: &Path) -> String {
 }
 
 impl<'a> Reading<'a> {
-    pub async fn open(
+    pub(crate) async fn open(
         kind: &'static str,
         table: &'a TableArgs,
         more: &[PathBuf],
@@ -96,7 +96,7 @@ impl<'a> Reading<'a> {
         Self::open_for_plant(kind, "", table, more, args, context).await
     }
 
-    pub async fn open_for_plant(
+    pub(crate) async fn open_for_plant(
         kind: &'static str,
         plant_id: &str,
         table: &'a TableArgs,
@@ -113,11 +113,10 @@ impl<'a> Reading<'a> {
             Some(name) => book.only(name),
             None => Ok(book),
         });
-        let book =
-            book.map_err(|problem| args.invalid(&table.file, &[problem.into()], &mut context.output))?;
+        let book = book.map_err(|problem| args.invalid(&table.file, &[problem], &mut context.output))?;
         let given = match &args.mapping {
             Some(path) => Mapping::read(&read_file(path, MAPPING_BYTES_MAX)?)
-                .map_err(|why| args.invalid(path, &[Finding::of_file(why)], &mut context.output))?,
+                .map_err(|why| args.invalid(path, &[Problem::of_file(why)], &mut context.output))?,
             None => Mapping::default(),
         };
         let client = context.client()?;
@@ -142,7 +141,7 @@ impl<'a> Reading<'a> {
         })
     }
 
-    pub fn with(self, faulty: &'a FaultyArgs) -> Self {
+    pub(crate) fn with(self, faulty: &'a FaultyArgs) -> Self {
         Self {
             mapping: self.mapping.skipping_errors(faulty.skip_errors),
             errors_file: faulty.write_errors.as_deref(),
@@ -167,7 +166,7 @@ impl<'a> Reading<'a> {
     }
 
     /// The content of a valid table and its notes, which are printed for people. None after `--write-mapping`.
-    pub fn checked<T>(
+    pub(crate) fn checked<T>(
         &mut self,
         review: Review<T>,
         output: &mut Output,
@@ -179,10 +178,15 @@ impl<'a> Reading<'a> {
             review.mapping_to_save(&self.saved).or_else(|| self.args.no_saved_mapping.then(Mapping::default));
         self.write_errors(&review.faulty)?;
         let content = review.content.ok_or_else(|| match self.invalid(&review.problems, output) {
-Failure::Usage(text) if review.faulty.can_be_left_out() => {
-let hint = msg!("table-cli-skip-errors", "--skip-errors imports the other orders, and --write-errors FILE.xlsx writes these with their problems.");
-Failure::Usage(format!("{text}\n{}", self.args.text(&hint))) }
-failure => failure })?;
+            Failure::Usage(text) if review.faulty.can_be_left_out() => {
+                let hint = msg!(
+                    "table-cli-skip-errors",
+                    "--skip-errors imports the other orders, and --write-errors FILE.xlsx writes these with their problems."
+                );
+                Failure::Usage(format!("{text}\n{}", self.args.text(&hint)))
+            }
+            failure => failure,
+        })?;
         self.left_out = review.faulty.left_out;
         if !self.left_out.is_empty() {
             let heading = msg!(
@@ -220,7 +224,7 @@ failure => failure })?;
         std::fs::write(path, text).map_err(|error| format!("--write-mapping {name}: {error}"))?;
         let uncertain = review.decisions.iter().filter(|decision| decision.is_open()).count();
         let (questions, errors): (Vec<_>, Vec<_>) =
-            review.problems.iter().cloned().partition(|finding| finding.question);
+            review.problems.iter().cloned().partition(|problem| problem.question);
         if output.json {
             return Ok(output.value(&json!({ "mapping": name.to_string(), "questions": problems_json(&questions), "errors": problems_json(&errors) }))?);
         }
@@ -239,7 +243,7 @@ failure => failure })?;
     }
 
     /// Saves the answers of `--mapping`. A failure is a notice, because the import itself has succeeded.
-    pub async fn save(&self, output: &mut Output<'_>) -> Result<(), Failure> {
+    pub(crate) async fn save(&self, output: &mut Output<'_>) -> Result<(), Failure> {
         let Some(mapping) =
             self.to_save.as_ref().filter(|_| self.args.mapping.is_some() && !self.table.dry_run)
         else {
@@ -260,7 +264,7 @@ failure => failure })?;
         }
     }
 
-    pub fn invalid(&self, problems: &[Finding], output: &mut Output) -> Failure {
+    pub(crate) fn invalid(&self, problems: &[Problem], output: &mut Output) -> Failure {
         self.args.invalid(&self.table.file, problems, output)
     }
 }
@@ -275,12 +279,8 @@ async fn saved(client: &Client, kind: &str, plant_id: &str) -> Result<Mapping, F
         .await
     {
         Ok(response) => response.mapping_json,
-        // An earlier release, or a role that the import itself will refuse.
-        Err(error)
-            if matches!(error.details.code, tonic::Code::Unimplemented | tonic::Code::PermissionDenied) =>
-        {
-            String::new()
-        }
+        // The import itself will refuse this role.
+        Err(error) if error.is_denied() => String::new(),
         Err(error) => return Err(error.into()),
     };
     Mapping::read(text.as_bytes())
@@ -288,12 +288,17 @@ async fn saved(client: &Client, kind: &str, plant_id: &str) -> Result<Mapping, F
 }
 
 impl MappingArgs {
-    pub fn text(&self, message: &Message) -> String {
+    /// The same flags, with problems printed in this language.
+    pub(crate) fn in_locale(&self, locale: Locale) -> Self {
+        Self { chinese: locale == Locale::Chinese, ..self.clone() }
+    }
+
+    pub(crate) fn text(&self, message: &Message) -> String {
         if self.chinese { Translator::of(Locale::Chinese).text(message) } else { message.to_string() }
     }
 
     /// The failure of a file with problems. With `--json` they are printed as JSON too.
-    fn invalid(&self, file: &Path, problems: &[Finding], output: &mut Output) -> Failure {
+    fn invalid(&self, file: &Path, problems: &[Problem], output: &mut Output) -> Failure {
         if output.json
             && let Err(error) = output.value(&json!({ "errors": problems_json(problems) }))
         {
@@ -301,7 +306,7 @@ impl MappingArgs {
         }
         let heading = msg!("table-cli-problems", "{file}: {problems}; nothing was imported", file = file.display(), problems = counted(problems.len(), "problem"); count = problems.len());
         let mut text = self.text(&heading) + &self.listed(problems, output);
-        if problems.iter().any(|finding| finding.question) {
+        if problems.iter().any(|problem| problem.question) {
             text.push('\n');
             text += &self.text(&msg!("table-cli-questions", "To answer, run the import with --write-mapping FILE, check that file, and pass it as --mapping FILE."));
         }
@@ -309,12 +314,15 @@ impl MappingArgs {
     }
 
     /// Problems on lines of their own.
-    pub fn listed(&self, problems: &[Finding], output: &Output) -> String {
+    pub(crate) fn listed(&self, problems: &[Problem], output: &Output) -> String {
         let (mut text, chinese) =
             (String::new(), Translator::new(Locale::Chinese, output.clock.zone.clone()));
-        for Finding { problem, message, .. } in problems.iter().take(PRINTED_MAX) {
-            let message = if self.chinese { chinese.text(message) } else { problem.message.clone() };
-            text += &format!("\n  {}", Problem { message, ..problem.clone() });
+        for problem in problems.iter().take(PRINTED_MAX) {
+            let mut problem = problem.clone();
+            if self.chinese {
+                problem.message = Message::verbatim(chinese.text(&problem.message));
+            }
+            text += &format!("\n  {problem}");
         }
         if problems.len() > PRINTED_MAX {
             text += &format!("\n  and {} more; --json lists all", problems.len() - PRINTED_MAX);
@@ -323,12 +331,11 @@ impl MappingArgs {
     }
 }
 
-pub(crate) fn problems_json(problems: &[Finding]) -> Value {
-    let one = |finding: &Finding| {
-        let Problem { sheet, row, column, header, message } = &finding.problem;
+pub(crate) fn problems_json(problems: &[Problem]) -> Value {
+    let one = |Problem { sheet, row, column, header, message, question }: &Problem| {
         json!({
-            "sheet": sheet, "row": row, "column": column, "header": header, "message": message,
-            "typed_message": finding.message, "question": finding.question,
+            "sheet": sheet, "row": row, "column": column, "header": header, "message": message.english(),
+            "typed_message": message, "question": question,
         })
     };
     problems.iter().map(one).collect()

@@ -1,18 +1,17 @@
 //! `own board` and `own load`.
 
 use super::preview::{count, remarks, totals};
-use super::step_labels::label;
 use super::{constraints, pieces, plant};
 use crate::commands::{Context, plant_time};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::{Clock, When, flag};
 use clap::Args;
 use millpool_proto::v1::{
     BoardBar, BoardMachine, GetMachineLoadRequest, GetPlanningBoardRequest, GetPlanningBoardResponse,
     WeekLoad, Window,
 };
+use millpool_tables::values::{Clock, When, flag};
 
 #[derive(Args, Debug)]
 pub(crate) struct BoardArgs {
@@ -86,7 +85,7 @@ pub(super) fn reports_progress(board: &GetPlanningBoardResponse) -> bool {
 }
 
 pub(super) fn step_label(bar: &BoardBar) -> String {
-    if bar.id.is_empty() { "reserved".to_owned() } else { label(&bar.step_label, bar.step, &bar.step_name) }
+    if bar.id.is_empty() { "reserved".to_owned() } else { bar.step_label.clone() }
 }
 
 /// The state of a bar that runs.
@@ -160,7 +159,8 @@ pub(super) async fn load(args: &LoadArgs, context: &mut Context<'_>) -> Result<(
         ]);
         for machine in &load.machines {
             for (week, hours) in load.weeks.iter().zip(&machine.weeks) {
-                let from = plant_time::date(week.start_s, &output.clock)?.to_string();
+                let from =
+                    plant_time::date(week.start_s, &output.clock).map_err(|why| why.to_string())?.to_string();
                 sheet.row(
                     [machine.plant_id.clone(), machine.machine_name.clone(), from]
                         .into_iter()

@@ -7,12 +7,12 @@ use crate::commands::repeat::RepeatArgs;
 use crate::commands::{Context, billing, booking, machine_names, quote};
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
-use crate::parse::{self, flag};
 use crate::{display, route};
 use clap::Args;
 use millpool_proto::v1::{
     self, BuyOwnOrderRequest, OwnOrder, OwnPurchase, QuoteOwnOrderRequest, QuoteOwnOrderResponse, Size,
 };
+use millpool_tables::values::{self, flag};
 
 #[derive(Args, Debug)]
 pub(crate) struct BuyArgs {
@@ -22,10 +22,10 @@ pub(crate) struct BuyArgs {
     #[arg(long, value_name = "NAME")]
     material: Option<String>,
     /// Outer size of the raw workpiece, mm, e.g. 200x120x60, Φ50x200
-    #[arg(long, value_name = "XxYxZ", value_parser = flag(parse::workpiece))]
+    #[arg(long, value_name = "XxYxZ", value_parser = flag(values::workpiece))]
     size: Size,
     /// Mass of the raw workpiece, e.g. 3kg
-    #[arg(long, value_parser = flag(parse::mass_g))]
+    #[arg(long, value_parser = flag(values::mass_g))]
     mass: u64,
     /// The first step to buy: its position from 1, its name, or a number as in op10. Steps that have started are
     /// skipped [default: the first]
@@ -38,13 +38,13 @@ pub(crate) struct BuyArgs {
     #[arg(long, value_name = "CLASS,...", value_delimiter = ',')]
     classes: Vec<String>,
     /// Time from completion until the parts are at your plant
-    #[arg(long, value_name = "DURATION", value_parser = flag(parse::duration_s), default_value = "0s")]
+    #[arg(long, value_name = "DURATION", value_parser = flag(values::duration_s), default_value = "0s")]
     delivery: u32,
     /// Book the soonest option; without this, only the options are shown
     #[arg(long)]
     book: bool,
     /// Book the soonest option that costs at most this
-    #[arg(long, value_name = "CNY", requires = "book", value_parser = flag(parse::some_money_fen))]
+    #[arg(long, value_name = "CNY", requires = "book", value_parser = flag(values::some_money_fen))]
     at_most: Option<i64>,
     /// Book even if the parts come no sooner than from your own plan
     #[arg(long, requires = "book")]
@@ -69,10 +69,10 @@ impl BuyArgs {
         })
     }
 
-    /// When the order is complete with an option; 0 if it is unplanned. An older coordinator buys to the end, and does not say.
+    /// When the order is complete with an option; 0 if it is unplanned.
     fn completes_at_s(&self, quoted: &QuoteOwnOrderResponse, option: &v1::Option) -> i64 {
         let stated = quoted.options.iter().zip(&quoted.completes_at_s).find(|(it, _)| *it == option);
-        stated.map_or(option.promised_by_s + i64::from(self.delivery), |(_, at_s)| *at_s)
+        stated.map_or(0, |(_, at_s)| *at_s)
     }
 
     /// How much sooner the order is complete; None if it is unplanned either way.
@@ -111,11 +111,6 @@ pub(super) async fn run(args: &BuyArgs, context: &mut Context<'_>) -> Result<(),
             Err(error) if is_retry && error.kind == ErrorKind::Refused => QuoteOwnOrderResponse::default(),
             quoted => quoted?,
         };
-    if args.steps.is_some() && quoted.completes_at_s.len() < quoted.options.len() {
-        return Err("--steps: this coordinator only buys all remaining steps; upgrade it first"
-            .to_owned()
-            .into());
-    }
 
     let option = args.choose(&quoted);
     if !args.book || option.is_err() && !is_retry {

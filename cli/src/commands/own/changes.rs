@@ -7,9 +7,9 @@ use super::{lookup, plant};
 use crate::commands::Context;
 use crate::failure::Failure;
 use crate::json;
-use crate::parse::{self, When, flag};
 use clap::Args;
 use millpool_proto::v1::{OwnChange, OwnOrder, OwnPin, OwnProgress};
+use millpool_tables::values::{self, When, flag};
 use std::path::PathBuf;
 
 #[derive(Args, Debug)]
@@ -31,10 +31,10 @@ pub(super) async fn priority(args: &PriorityArgs, context: &mut Context<'_>) -> 
 #[derive(Args, Debug)]
 pub(crate) struct ProgressArgs {
     /// Pieces that have passed the step; the order's quantity finishes it
-    #[arg(long, value_name = "N", value_parser = flag(parse::count), required_unless_present = "running")]
+    #[arg(long, value_name = "N", value_parser = flag(values::count), required_unless_present = "running")]
     done: Option<u32>,
     /// Pieces that the step has scrapped in all, besides --done; later steps get that many fewer
-    #[arg(long, value_name = "N", value_parser = flag(parse::count), requires = "done")]
+    #[arg(long, value_name = "N", value_parser = flag(values::count), requires = "done")]
     scrapped: Option<u32>,
     /// It is set up and running. Otherwise the remaining pieces are planned with a new setup
     #[arg(long)]
@@ -128,7 +128,7 @@ pub(super) async fn close(
 #[derive(Args, Debug)]
 pub(crate) struct FileArgs {
     /// JSON or TOML with the lists of the API's OwnChange: plants, machines, orders, finish, remove, pins,
-    /// resources, overtime, interruptions, outside_reports, stand_ins; '-' is standard input
+    /// resources, overtime, interruptions, outside_reports, stand_ins; '-' reads JSON from standard input
     file: PathBuf,
     #[command(flatten)]
     draft: DraftArgs,

@@ -7,9 +7,9 @@ use crate::commands::{Context, machine_names};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::{Clock, flag};
 use clap::Args;
 use millpool_proto::v1::{BoardBar, BoardMachine, GetPlanningBoardRequest, GetPlanningBoardResponse};
+use millpool_tables::values::{Clock, flag};
 
 #[derive(Args, Debug)]
 pub(crate) struct SheetArgs {

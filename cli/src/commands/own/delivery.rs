@@ -5,16 +5,16 @@ use crate::commands::{Context, impact, quote};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::Output;
-use crate::parse::{self, When, flag};
 use clap::Args;
 use millpool_proto::v1::{EstimateOwnDeliveryRequest, EstimateOwnDeliveryResponse, OwnSoonerDelivery};
+use millpool_tables::values::{self, When, flag};
 
 #[derive(Args, Debug)]
 pub(crate) struct WhenArgs {
     /// A part of an open or recent order, or that order's reference
     part: String,
     /// Number of pieces
-    #[arg(long, value_name = "N", value_parser = flag(parse::count))]
+    #[arg(long, value_name = "N", value_parser = flag(values::count))]
     quantity: u32,
     /// When the material is there [default: now]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]

@@ -2,7 +2,6 @@
 
 use super::plant;
 use super::preview::remarks;
-use super::step_labels::label;
 use crate::commands::{Context, export};
 use crate::display;
 use crate::failure::Failure;
@@ -71,10 +70,7 @@ fn cells(item: &DispatchItem, jobs: &[Job]) -> [String; 9] {
         if item.own.is_some() { "own" } else { "pool" }.to_owned(),
         item.booking_id.clone(),
         item.operation.to_string(),
-        item.own
-            .as_ref()
-            .map(|own| label(&own.step_label, item.operation, &own.step_name))
-            .unwrap_or_default(),
+        item.own.as_ref().map(|own| own.step_label.clone()).unwrap_or_default(),
         order.reference,
         order.details.unwrap_or_default().part,
         item.pieces.saturating_add(uncounted).to_string(),

@@ -24,7 +24,7 @@ const DISCARD_WAIT: Duration = Duration::from_secs(2);
 #[command(next_help_heading = "Planning")]
 pub(crate) struct DraftArgs {
     /// Show the preview without changing anything
-    #[arg(long, alias = "preview")]
+    #[arg(long)]
     pub(super) dry_run: bool,
     /// Proceed even if orders that were on time become late
     #[arg(long)]

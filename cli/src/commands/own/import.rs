@@ -10,9 +10,7 @@ use crate::failure::Failure;
 use crate::output::{Output, Sheet};
 use clap::Args;
 use millpool_locales::Locale;
-use millpool_proto::v1::{
-    GetPlanningBoardRequest, GetStatusRequest, ListOwnOrdersRequest, OwnDemand, OwnOrder,
-};
+use millpool_proto::v1::{GetPlanningBoardRequest, ListOwnOrdersRequest, OwnDemand, OwnOrder};
 use millpool_tables::own::{self, Shop};
 use serde_json::json;
 use std::path::PathBuf;
@@ -50,8 +48,7 @@ pub(crate) struct ImportArgs {
 
 pub(super) async fn run(args: &ImportArgs, locale: Locale, context: &mut Context<'_>) -> Result<(), Failure> {
     let table = TableArgs { file: args.file.clone(), sheet: args.sheet.clone(), dry_run: args.draft.dry_run };
-    let mut mapping = args.mapping.clone();
-    mapping.chinese = locale == Locale::Chinese;
+    let mapping = args.mapping.in_locale(locale);
     let plant_id = plant::choose(args.plant.as_deref(), context).await?;
     let reading = Reading::open_for_plant("own", &plant_id, &table, &args.more, &mapping, context).await?;
     let mut reading = reading.with(&args.faulty);
@@ -60,11 +57,10 @@ pub(super) async fn run(args: &ImportArgs, locale: Locale, context: &mut Context
     let machines = reading.client.get_planning_board(request).await?.machines;
     let request = ListOwnOrdersRequest { includes_assumed_done: true, ..Default::default() };
     let orders = reading.client.all_own_orders(request).await?;
-    let format = reading.client.get_status(GetStatusRequest {}).await?.format;
 
     let (catalogue, clock) = (&reading.catalogue, &context.output.clock);
     let shop = Shop { plant_id: &plant_id, machines: &machines, orders: &orders, catalogue, clock };
-    let review = own::review_for_format(&reading.book, shop, &reading.mapping, format);
+    let review = own::review(&reading.book, shop, &reading.mapping);
     let Some((import, notes)) = reading.checked(review, &mut context.output)? else { return Ok(()) };
     let change = import.change.unwrap_or_default();
     if !context.output.json {

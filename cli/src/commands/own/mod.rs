@@ -22,7 +22,7 @@ mod preview;
 mod remedies;
 mod resource;
 mod show;
-pub(super) mod step;
+pub(crate) mod step;
 mod step_labels;
 mod step_names;
 mod step_numbers;
@@ -101,7 +101,6 @@ Example:
     /// Add a machine by its name, or set a machine's groups and shifts
     Machine(plant::MachineArgs),
     /// List, set or remove fixtures, dies and setters
-    #[command(alias = "resources")]
     Resource(resource::ResourceArgs),
     /// List, add or remove overtime for own orders
     Overtime(overtime::OvertimeArgs),

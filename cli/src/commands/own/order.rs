@@ -5,9 +5,9 @@ use super::{lookup, plant, show, step};
 use crate::commands::{Context, export};
 use crate::failure::Failure;
 use crate::json;
-use crate::parse::{self, When, flag};
 use clap::{Args, ValueEnum};
 use millpool_proto::v1::{GetOwnOrderRequest, OwnChange, OwnLink, OwnOrder, OwnPriority, OwnStep};
+use millpool_tables::values::{self, When, flag};
 use serde_json::Value;
 use std::path::PathBuf;
 
@@ -29,7 +29,7 @@ pub(crate) struct OrderArgs {
     #[arg(long)]
     plant: Option<String>,
     /// Number of pieces
-    #[arg(long, value_name = "N", value_parser = flag(parse::count))]
+    #[arg(long, value_name = "N", value_parser = flag(values::count))]
     quantity: Option<u32>,
     /// Due date in the plant's time zone: +5d, 'fri 17:00' or 2027-01-15 (00:00)
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]

@@ -7,11 +7,11 @@ use crate::commands::{Context, export, json_of_all};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Sheet, Tone};
-use crate::parse::{self, Clock, When, flag};
 use clap::{ArgGroup, Args};
 use millpool_proto::v1::{
     OwnChange, OwnOrderView, OwnOutsideProgress, OwnOutsideReport, OwnOutsideStatus, OwnOutsideView,
 };
+use millpool_tables::values::{self, Clock, When, flag};
 
 const WEEK_S: i64 = 7 * 86_400;
 
@@ -39,7 +39,7 @@ pub(crate) struct OutsideArgs {
     #[arg(num_args = 0..=1, default_missing_value = "now", conflicts_with = "expected")]
     returned: Option<When>,
     /// Only this many have come back so far
-    #[arg(long, group = "news", value_name = "N", value_parser = flag(parse::count), conflicts_with = "returned")]
+    #[arg(long, group = "news", value_name = "N", value_parser = flag(values::count), conflicts_with = "returned")]
     pieces_back: Option<u32>,
     /// They have not been sent, whatever the plan assumes
     #[arg(long, group = "news", conflicts_with_all = ["sent", "returned", "pieces_back"])]

@@ -7,9 +7,9 @@ use crate::commands::plant_time::{self, Period};
 use crate::display;
 use crate::failure::Failure;
 use crate::output::Sheet;
-use crate::parse::{self, Clock, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{OwnChange, OwnOvertime, Window};
+use millpool_tables::values::{self, Clock, flag};
 
 #[derive(Args, Debug)]
 pub(crate) struct OvertimeArgs {
@@ -52,7 +52,7 @@ pub(super) async fn run(args: &OvertimeArgs, context: &mut Context<'_>) -> Resul
 
     let clock = &context.output.clock;
     let windows = plant_time::windows("PERIOD", &stated.periods, clock.now_s(), clock)?;
-    let machines = parse::list(&stated.machines);
+    let machines = values::list(&stated.machines);
     if machines.is_empty() {
         return Err("MACHINES is empty; 'millpool own settings' shows the machines".to_owned().into());
     }

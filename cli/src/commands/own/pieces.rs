@@ -1,10 +1,10 @@
 //! Counts of pieces in words. A number that follows only from the plan is always called assumed.
 
-use millpool_proto::v1::{BoardBar, OwnPieces, OwnStepView};
+use millpool_proto::v1::{BoardBar, OwnStepView};
 
 /// Where an order's pieces are at a step: the facts, and then the assumptions. Empty until the first piece arrives.
 pub(super) fn at_step(step: &OwnStepView) -> String {
-    let pieces = step.pieces.unwrap_or_else(|| from_counts(step));
+    let pieces = step.pieces.unwrap_or_default();
     let uncounted = pieces.done.saturating_sub(pieces.done_known);
     let has_begun = pieces.waiting > 0 || pieces.running > 0 || pieces.done > 0;
 
@@ -23,12 +23,6 @@ pub(super) fn at_step(step: &OwnStepView) -> String {
         (true, false) => format!("{assumed}{places}"),
         (false, false) => format!("{facts}; {assumed}{places}"),
     }
-}
-
-/// An older coordinator says only what is done.
-fn from_counts(step: &OwnStepView) -> OwnPieces {
-    let done = step.pieces_done.saturating_add(step.pieces_assumed);
-    OwnPieces { done, done_known: step.pieces_done, ..OwnPieces::default() }
 }
 
 /// The pieces of a bar that nobody had counted as made when it was planned.
@@ -56,6 +50,7 @@ fn listed(counts: &[(u32, &str)]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use millpool_proto::v1::OwnPieces;
 
     #[test]
     fn facts_come_before_assumptions() {
@@ -74,13 +69,6 @@ mod tests {
         ] {
             assert_eq!(at_step(&OwnStepView { pieces: Some(pieces), ..Default::default() }), expected);
         }
-    }
-
-    #[test]
-    fn an_older_coordinator_s_counts_are_shown() {
-        let step =
-            OwnStepView { pieces_done: 5, pieces_assumed: 2, pieces_scrapped: 1, ..Default::default() };
-        assert_eq!(at_step(&step), "5 done, 1 scrapped; assumed: 2 more done");
     }
 
     #[test]

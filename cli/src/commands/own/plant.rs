@@ -5,11 +5,11 @@ use crate::commands::Context;
 pub(super) use crate::commands::plant_time::use_zone;
 use crate::failure::Failure;
 use crate::output::Sheet;
-use crate::parse::{self, When, flag};
 use clap::{Args, ValueEnum};
 use millpool_proto::v1::{
     GetPlanningBoardRequest, GetPlanningBoardResponse, OwnChange, OwnMachine, OwnPlant, Shift,
 };
+use millpool_tables::values::{self, When, flag};
 
 /// The named plant, or the company's only one. Times are then in its zone.
 pub(super) async fn choose(named: Option<&str>, context: &mut Context<'_>) -> Result<String, Failure> {
@@ -52,7 +52,7 @@ pub(crate) struct MachineArgs {
     #[arg(long, value_name = "NAME,...")]
     groups: Option<String>,
     /// Replace its working time, e.g. 'mon-sat 08:00-20:00'; repeatable
-    #[arg(long, value_parser = flag(parse::shift))]
+    #[arg(long, value_parser = flag(values::shift))]
     shift: Vec<Shift>,
     /// Let it work the plant's shifts again
     #[arg(long, conflicts_with = "shift")]
@@ -77,7 +77,7 @@ pub(super) async fn machine(args: &MachineArgs, context: &mut Context<'_>) -> Re
     let mut machine =
         known.and_then(|row| row.machine).unwrap_or(OwnMachine { plant_id, name, ..Default::default() });
     machine.name = args.rename.clone().unwrap_or(machine.name);
-    machine.groups = args.groups.as_deref().map_or(machine.groups, parse::list);
+    machine.groups = args.groups.as_deref().map_or(machine.groups, values::list);
     if args.plant_shifts || !args.shift.is_empty() {
         machine.shifts.clone_from(&args.shift);
     }
@@ -121,7 +121,8 @@ pub(super) async fn settings(args: &SettingsArgs, context: &mut Context<'_>) -> 
         let usual = if board.uses_default_shifts { "mon-fri 08:00-18:00 (default)" } else { "the plant's" };
         let mut sheet = Sheet::new(&["MACHINE", "NAME", "GROUPS", "SHIFTS"]);
         for it in &settings.machines {
-            let shifts = if it.shifts.is_empty() { usual.to_owned() } else { parse::shifts_text(&it.shifts) };
+            let shifts =
+                if it.shifts.is_empty() { usual.to_owned() } else { values::shifts_text(&it.shifts) };
             sheet.row([it.id.clone(), it.name.clone(), it.groups.join(", "), shifts]);
         }
         Ok(output.sheet(&sheet)?)

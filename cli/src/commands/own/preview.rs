@@ -1,6 +1,5 @@
 //! A draft's preview as text.
 
-use super::step_labels::label;
 use crate::commands::sections::{ROWS_MAX, section};
 use crate::commands::{impact, plant_time};
 use crate::display;
@@ -151,9 +150,11 @@ fn moves(moves: &[OwnMove], machines: &[Machine], output: &Output) -> Sheet {
     let mut sheet = Sheet::new(&["ORDER", "STEP", "FROM", "TO"]);
     for it in moves.iter().take(ROWS_MAX) {
         let order = if it.reference.is_empty() { "(hold)" } else { &it.reference };
+        // Pool work has no labels.
+        let step = if it.step_label.is_empty() { (it.step + 1).to_string() } else { it.step_label.clone() };
         sheet.row([
             order.to_owned(),
-            label(&it.step_label, it.step, ""),
+            step,
             place(&it.from_machine_id, it.from),
             place(&it.to_machine_id, it.to),
         ]);

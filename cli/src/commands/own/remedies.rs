@@ -6,14 +6,14 @@ use super::step_names::{NamedStep, StepArgs};
 use crate::commands::Context;
 use crate::failure::Failure;
 use crate::output::Sheet;
-use crate::parse::{self, flag};
 use clap::Args;
 use millpool_proto::v1::{OwnChange, OwnInterruption, OwnPin, OwnStandIn, OwnStepStatus};
+use millpool_tables::values::{self, flag};
 
 #[derive(Args, Debug)]
 pub(crate) struct InterruptArgs {
     /// Pieces that are done [default: the reported or assumed number]
-    #[arg(long, value_name = "N", value_parser = flag(parse::count))]
+    #[arg(long, value_name = "N", value_parser = flag(values::count))]
     done: Option<u32>,
     /// For a step on several machines: only the run on this machine
     #[arg(long)]
@@ -45,7 +45,7 @@ pub(crate) struct MoveArgs {
     #[arg(long, value_name = "MACHINE", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     to: String,
     /// Pieces that the moved run has done [default: the reported or assumed number]
-    #[arg(long, value_name = "N", value_parser = flag(parse::count))]
+    #[arg(long, value_name = "N", value_parser = flag(values::count))]
     done: Option<u32>,
     #[command(flatten)]
     of: StepArgs,

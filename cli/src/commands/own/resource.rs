@@ -5,10 +5,10 @@ use super::plant;
 use crate::commands::Context;
 use crate::failure::Failure;
 use crate::output::Sheet;
-use crate::parse::{self, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{OwnChange, OwnResource, Shift};
 use millpool_tables::text::fold;
+use millpool_tables::values::{self, flag};
 
 #[derive(Args, Debug)]
 pub(crate) struct ResourceArgs {
@@ -46,7 +46,7 @@ struct SetArgs {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(0..=1000))]
     units: Option<u32>,
     /// Replace the time when it is available, e.g. 'mon-sat 08:00-20:00'; repeatable
-    #[arg(long, value_parser = flag(parse::shift))]
+    #[arg(long, value_parser = flag(values::shift))]
     shift: Vec<Shift>,
     /// Make it available at all times again
     #[arg(long, conflicts_with = "shift")]
@@ -97,7 +97,7 @@ fn removal(name: &str, known: &[OwnResource]) -> Result<OwnResource, String> {
 fn list(resources: Vec<OwnResource>, context: &mut Context<'_>) -> Result<(), Failure> {
     let mut sheet = Sheet::new(&["RESOURCE", ">UNITS", "AVAILABLE"]);
     for OwnResource { name, units, shifts, .. } in &resources {
-        let available = if shifts.is_empty() { "always".to_owned() } else { parse::shifts_text(shifts) };
+        let available = if shifts.is_empty() { "always".to_owned() } else { values::shifts_text(shifts) };
         sheet.row([name.clone(), units.to_string(), available]);
     }
 

@@ -2,7 +2,7 @@
 
 use super::lookup::fetch;
 use super::preview::{count, remarks, status, totals};
-use super::step_labels::{label, label_in};
+use super::step_labels::label_in;
 use super::{constraints, obstacles, outside, pieces, plant};
 use crate::commands::Context;
 use crate::commands::pages::LimitArgs;
@@ -151,7 +151,7 @@ fn steps(order: &OwnOrder, view: &OwnOrderView, output: &Output) -> Sheet {
     let mut sheet = Sheet::new(&[
         "STEP", "MACHINE", "START", "END", ">WORK", "PIECES", "STATE", "THEN", "HOLDS", "RULES",
     ]);
-    for (index, (step, at)) in (0..).zip(order.steps.iter().zip(&view.steps)) {
+    for (step, at) in order.steps.iter().zip(&view.steps) {
         // A route that begins at a vendor has an empty step before it, which has made nothing.
         if at.outside.is_some() && at.status() == OwnStepStatus::Done && !takes_time(step) {
             continue;
@@ -159,7 +159,7 @@ fn steps(order: &OwnOrder, view: &OwnOrderView, output: &Output) -> Sheet {
 
         let (time, is_bought) = (at.window.unwrap_or_default(), at.status() == OwnStepStatus::Bought);
         sheet.row([
-            label(&at.label, index, &step.name),
+            at.label.clone(),
             if is_bought { view.booking_id.clone() } else { machines(at) },
             display::time(time.start_s, &output.clock),
             display::time(time.end_s, &output.clock),

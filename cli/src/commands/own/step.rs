@@ -1,10 +1,11 @@
 //! Steps and links of own orders as people type them.
 
 use super::{keyed, step_numbers};
-use crate::parse;
+use millpool_messages::Message;
 use millpool_proto::v1::{Machine, OwnChoice, OwnLink, OwnNeed, OwnStep};
 use millpool_tables::export::step_name;
 use millpool_tables::text::fold;
+use millpool_tables::values;
 
 const STEP: &str = "machines and then key=value, e.g. 'lathe-1,lathe-2 setup=20m run=2m'";
 const KEYS: &str = "name=, number=, setup=, run=, per=, lot=, batch=, wait=, workdays=, outside=, share=, \
@@ -34,7 +35,7 @@ impl Stated {
     pub(super) fn read(text: &str) -> Result<Self, String> {
         let (machines, settings) = keyed::split(text);
         let choices =
-            parse::list(&machines).iter().map(|machine| choice(machine)).collect::<Result<_, _>>()?;
+            values::list(&machines).iter().map(|machine| choice(machine)).collect::<Result<_, _>>()?;
         let mut alone = OwnStep { choices, ..OwnStep::default() };
         if alone.choices.is_empty() {
             return Err(format!("expected {STEP}"));
@@ -147,22 +148,22 @@ fn origins(stated: &[Stated], known: &[OwnStep]) -> Vec<Option<usize>> {
 }
 
 fn choice(text: &str) -> Result<OwnChoice, String> {
-    let (name, cycle_ms) = timed(text, parse::duration_ms)?;
+    let (name, cycle_ms) = timed(text, values::duration_ms)?;
     Ok(OwnChoice { name, cycle_ms, ..OwnChoice::default() })
 }
 
 fn set(step: &mut OwnStep, part: &str) -> Result<(), String> {
     let (key, value) = part.split_once('=').unwrap_or((part, ""));
-    let bad = |accepted: String| format!("{key} '{value}' is not {accepted}");
+    let bad = |accepted: Message| format!("{key} '{value}' is not {accepted}");
     match fold(key).as_str() {
         "name" => step.name = value.to_owned(),
         "number" => step.number = value.to_owned(),
-        "setup" => step.setup_s = parse::duration_s(value).map_err(bad)?,
-        "run" => step.cycle_ms = parse::duration_ms(value).map_err(bad)?,
-        "per" => step.pieces_per_cycle = parse::count(value).map_err(bad)?,
-        "lot" => step.lot_s = parse::duration_s(value).map_err(bad)?,
-        "batch" => step.transfer_batch = parse::count(value).map_err(bad)?,
-        "wait" => step.wait_s = parse::duration_s(value).map_err(bad)?,
+        "setup" => step.setup_s = values::duration_s(value).map_err(bad)?,
+        "run" => step.cycle_ms = values::duration_ms(value).map_err(bad)?,
+        "per" => step.pieces_per_cycle = values::count(value).map_err(bad)?,
+        "lot" => step.lot_s = values::duration_s(value).map_err(bad)?,
+        "batch" => step.transfer_batch = values::count(value).map_err(bad)?,
+        "wait" => step.wait_s = values::duration_s(value).map_err(bad)?,
         "workdays" => step.waits_working_days = yes_or_no(value).map_err(bad)?,
         "outside" => step.outside_step = value.to_owned(),
         "share" => step.shares_setup = yes_or_no(value).map_err(bad)?,
@@ -176,34 +177,34 @@ fn set(step: &mut OwnStep, part: &str) -> Result<(), String> {
     Ok(())
 }
 
-fn yes_or_no(text: &str) -> Result<bool, String> {
+fn yes_or_no(text: &str) -> Result<bool, Message> {
     match fold(text).as_str() {
         "yes" | "true" | "是" => Ok(true),
         "no" | "false" | "never" | "否" => Ok(false),
-        _ => Err("yes or no".to_owned()),
+        _ => Err(Message::verbatim("yes or no")),
     }
 }
 
-fn machines_max(text: &str) -> Result<u32, String> {
-    let count = parse::count(text).ok().filter(|count| (1..=MACHINES_MAX).contains(count));
-    count.ok_or_else(|| format!("a number from 1 to {MACHINES_MAX}"))
+fn machines_max(text: &str) -> Result<u32, Message> {
+    let count = values::count(text).ok().filter(|count| (1..=MACHINES_MAX).contains(count));
+    count.ok_or_else(|| Message::verbatim(format!("a number from 1 to {MACHINES_MAX}")))
 }
 
-fn needs(text: &str, is_setup_only: bool) -> Result<Vec<OwnNeed>, String> {
+fn needs(text: &str, is_setup_only: bool) -> Result<Vec<OwnNeed>, Message> {
     if text == NONE {
         return Ok(Vec::new());
     }
 
-    let names = parse::list(text);
+    let names = values::list(text);
     if names.is_empty() {
-        return Err("a resource's name; 'millpool own resource list' shows them".to_owned());
+        return Err(Message::verbatim("a resource's name; 'millpool own resource list' shows them"));
     }
     Ok(names.into_iter().map(|resource| OwnNeed { resource, is_setup_only }).collect())
 }
 
 /// Reads `ORDER[@LAG]`.
 pub(super) fn order_link(text: &str) -> Result<OwnLink, String> {
-    let (reference, lag_s) = timed(text, parse::duration_s)?;
+    let (reference, lag_s) = timed(text, values::duration_s)?;
     Ok(OwnLink { reference, lag_s: lag_s.unwrap_or(0), ..OwnLink::default() })
 }
 
@@ -214,7 +215,7 @@ pub(super) fn booking_link(text: &str) -> Result<OwnLink, String> {
 }
 
 /// Splits `NAME[@DURATION]`.
-fn timed(text: &str, duration: fn(&str) -> Result<u32, String>) -> Result<(String, Option<u32>), String> {
+fn timed(text: &str, duration: fn(&str) -> Result<u32, Message>) -> Result<(String, Option<u32>), String> {
     let Some((name, time)) = text.rsplit_once('@') else { return Ok((text.to_owned(), None)) };
     let time = duration(time).map_err(|accepted| format!("'{time}' after @ is not {accepted}"))?;
     Ok((name.trim().to_owned(), Some(time)))

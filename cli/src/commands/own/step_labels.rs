@@ -3,11 +3,6 @@
 use millpool_proto::v1::{OwnOrder, OwnStep};
 use millpool_tables::export::step_name;
 
-/// A step's label from a response. An older coordinator sends none, so the position and the name stand in.
-pub(super) fn label(sent: &str, index: u32, name: &str) -> String {
-    if sent.is_empty() { format!("{} {name}", index + 1).trim_end().to_owned() } else { sent.to_owned() }
-}
-
 /// The label of the step at an index.
 pub(super) fn label_in(order: &OwnOrder, index: u32) -> String {
     let step = order.steps.get(index as usize).cloned().unwrap_or_default();

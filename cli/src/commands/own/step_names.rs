@@ -84,7 +84,7 @@ pub(super) fn argument(order: &OwnOrder, index: u32) -> String {
         .unwrap_or_else(|| (index + 1).to_string())
 }
 
-/// Positions come first, because released scripts rely on them. Then come the shop's numbers, and then names.
+/// Positions come first, then the shop's numbers, and then names.
 fn index_of(text: &str, order: &OwnOrder) -> Result<u32, String> {
     let count = order.steps.len() as u32;
     let wanted = fold(text);

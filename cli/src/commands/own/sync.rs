@@ -14,7 +14,7 @@ use std::path::PathBuf;
 #[derive(Args, Debug)]
 #[command(after_help = "A faulty order is refused alone. The others are applied, and the exit code is 1.")]
 pub(crate) struct SyncArgs {
-    /// JSON or TOML with 'orders' and 'finish', as in the API's SyncOwnOrdersRequest; '-' is standard input
+    /// JSON or TOML with 'orders' and 'finish', as in the API's SyncOwnOrdersRequest; '-' reads JSON from standard input
     file: PathBuf,
     /// The plant [default: the file's, or your only one]
     #[arg(long)]

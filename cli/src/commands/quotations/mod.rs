@@ -8,7 +8,6 @@ use super::repeat::RepeatArgs;
 use crate::display;
 use crate::failure::Failure;
 use crate::order::OrderArgs;
-use crate::parse::{self, Clock, flag};
 use clap::{Args, Subcommand};
 use millpool_proto::v1::{
     Basket, BasketLine, BookQuotationRequest, BookQuotationResponse, DeleteQuotationRequest,
@@ -16,6 +15,7 @@ use millpool_proto::v1::{
     PriceBasketRequest, RepriceQuotationRequest, RepriceQuotationResponse, RepricedLine,
     SaveQuotationRequest,
 };
+use millpool_tables::values::{self, Clock, flag};
 use std::path::PathBuf;
 
 #[derive(Subcommand, Debug)]
@@ -56,7 +56,7 @@ pub(crate) struct BasketArgs {
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     /// Up to three other quantities to compare
-    #[arg(long, value_name = "N,...", value_delimiter = ',', value_parser = flag(parse::count))]
+    #[arg(long, value_name = "N,...", value_delimiter = ',', value_parser = flag(values::count))]
     quantities: Vec<u32>,
     /// Prefer the earliest completion to the lowest price
     #[arg(long, conflicts_with = "greenest")]
@@ -114,7 +114,7 @@ impl ChoiceArgs {
 
 fn line_choice(text: &str) -> Result<LineChoice, &'static str> {
     let positive = |text: &str| {
-        let number = parse::count(text).ok().filter(|number| *number > 0);
+        let number = values::count(text).ok().filter(|number| *number > 0);
         number.ok_or("expected a line from 1, or a line and a quantity, such as 2=50")
     };
     let (line, quantity) = match text.split_once('=') {
@@ -129,7 +129,7 @@ pub(crate) struct BookArgs {
     #[command(flatten)]
     choice: ChoiceArgs,
     /// The most to pay for the lines that are not yet booked, in CNY [default: their quoted total]
-    #[arg(long, value_name = "MONEY", value_parser = flag(parse::some_money_fen))]
+    #[arg(long, value_name = "MONEY", value_parser = flag(values::some_money_fen))]
     at_most: Option<i64>,
     /// Book even if a promise is later than quoted, or the commercial terms have changed
     #[arg(long)]

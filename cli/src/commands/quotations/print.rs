@@ -4,11 +4,11 @@ use crate::commands::billing::terms;
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet, Tone};
-use crate::parse::Clock;
 use millpool_proto::v1::{
     BasketTotals, CommercialTerms, LineResult, PricedBasket, PricedLine, QuantityPrice, Quotation,
     QuotationSummary, RepriceQuotationResponse,
 };
+use millpool_tables::values::Clock;
 
 pub(super) fn quotation(quotation: Option<&Quotation>, output: &mut Output) -> Result<(), Failure> {
     let Some(quotation) = quotation else { return Ok(()) };

@@ -398,8 +398,7 @@ impl CapacityService for Service {
         let (header, request) = (self.header(), request.into_inner());
         self.serve("CreateOffer", |state| {
             state.was_done(&request.request_id, &request)?;
-            let mut offer = request.offer.unwrap();
-            offer.overtime.take_if(|_| state.predates_overtime);
+            let offer = request.offer.unwrap();
             state.offers.push(offer.clone());
             let machine = state.machines.iter().find(|machine| machine.id == offer.machine_id);
             let plant_unheard = machine.is_some_and(|machine| machine.plant_id == sample::UNHEARD);
@@ -502,6 +501,7 @@ impl AdminService for Service {
             Ok(GetStatusResponse {
                 header: header.map(|header| Header { term, ..header }),
                 version: "0.1.0".to_owned(),
+                commit: "9a0c8af".to_owned(),
                 leader_id,
                 nodes: state.nodes.clone(),
                 last_log_index: 1240,

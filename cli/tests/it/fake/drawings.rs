@@ -84,9 +84,6 @@ impl DrawingService for Service {
         _: Request<BackupDrawingsRequest>,
     ) -> Result<Response<Self::BackupDrawingsStream>, Status> {
         self.serve("BackupDrawings", |state| {
-            if state.predates_drawings {
-                return Err(Status::unimplemented(""));
-            }
             let mut messages = Vec::new();
             for stored in &state.drawings {
                 messages.push(BackupDrawingsResponse {

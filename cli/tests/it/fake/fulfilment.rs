@@ -12,7 +12,7 @@ impl State {
     }
 
     pub(super) fn report(&mut self, request: ReportWorkRequest) -> Result<Vec<Consequence>, Status> {
-        let is_preview = request.preview && !self.predates_previews;
+        let is_preview = request.preview;
         if !is_preview && request.request_id.is_empty() {
             let field = [("field".to_owned(), "request_id".to_owned())];
             let details = ErrorDetails::with_error_info("INVALID_FIELD", "millpool", field);

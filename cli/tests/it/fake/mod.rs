@@ -3,24 +3,30 @@
 
 #![allow(dead_code, clippy::unwrap_used)]
 
+mod access;
 mod amendment;
 mod calls;
 mod catalogue;
+mod diagnostics;
 pub mod drawings;
 mod fulfilment;
+mod import_mappings;
 mod overtime;
 mod people;
 pub mod pool;
 mod profiles;
 pub mod sample;
 
+use millpool_proto::v1::access_service_server::AccessServiceServer;
 use millpool_proto::v1::admin_service_server::AdminServiceServer;
 use millpool_proto::v1::amendment_service_server::AmendmentServiceServer;
 use millpool_proto::v1::booking_service_server::BookingServiceServer;
 use millpool_proto::v1::capacity_service_server::CapacityServiceServer;
 use millpool_proto::v1::catalogue_service_server::CatalogueServiceServer;
+use millpool_proto::v1::diagnostics_service_server::DiagnosticsServiceServer;
 use millpool_proto::v1::drawing_service_server::DrawingServiceServer;
 use millpool_proto::v1::fulfilment_service_server::FulfilmentServiceServer;
+use millpool_proto::v1::import_mapping_service_server::ImportMappingServiceServer;
 use millpool_proto::v1::inbox_service_server::InboxServiceServer;
 use millpool_proto::v1::overtime_service_server::OvertimeServiceServer;
 use millpool_proto::v1::people_service_server::PeopleServiceServer;
@@ -45,6 +51,8 @@ use tonic_types::{ErrorDetails, StatusExt as _};
 pub enum Fault {
     /// "I am not the leader."
     Unavailable,
+    /// "Writes wait until every node is upgraded."
+    Upgrading,
     /// The call is carried out, and its answer lost: the caller hears that nobody knows.
     AnswerLost,
     /// The call is carried out, and the answer never comes.
@@ -82,8 +90,6 @@ pub struct State {
     pub machines: Vec<Machine>,
     pub offers: Vec<Offer>,
     pub overtime: Vec<Overtime>,
-    /// CreateOffer ignores `overtime`.
-    pub predates_overtime: bool,
     pub plan: GetPlanResponse,
     pub indicators: Vec<Indicators>,
     pub policy: Policy,
@@ -106,8 +112,6 @@ pub struct State {
     pub upload_parts: Vec<usize>,
     /// The next stream of drawings fails at its end.
     pub cut_drawings: bool,
-    /// BackupDrawings is unimplemented.
-    pub predates_drawings: bool,
     /// GetBooking is denied.
     pub caller_is_member: bool,
     /// What every booking's fulfilment and the to-do list show.
@@ -117,10 +121,9 @@ pub struct State {
     pub acts: Vec<ActRequest>,
     /// The reports that were applied.
     pub reports: Vec<ReportWorkRequest>,
-    /// ReportWork ignores `preview`.
-    pub predates_previews: bool,
     pub people: BTreeMap<String, Person>,
     pub person_updates: Vec<UpdatePersonRequest>,
+    pub person_removals: Vec<RemovePersonRequest>,
     /// The bearer token that callers have to show, where they have to.
     pub token: std::option::Option<String>,
 }
@@ -193,6 +196,9 @@ impl Cluster {
             server
                 .layer(InterceptorLayer::new(admit))
                 .add_service(BookingServiceServer::new(service.clone()))
+                .add_service(AccessServiceServer::new(service.clone()))
+                .add_service(DiagnosticsServiceServer::new(service.clone()))
+                .add_service(ImportMappingServiceServer::new(service.clone()))
                 .add_service(AmendmentServiceServer::new(service.clone()))
                 .add_service(CapacityServiceServer::new(service.clone()))
                 .add_service(CatalogueServiceServer::new(service.clone()))
@@ -331,6 +337,9 @@ impl Service {
             match fault {
                 Some(Fault::Unavailable) => {
                     return Err(reason(Code::Unavailable, "NOT_LEADER", "this node does not lead"));
+                }
+                Some(Fault::Upgrading) => {
+                    return Err(reason(Code::Unavailable, "UPGRADING", "upgrade the remaining nodes"));
                 }
                 Some(Fault::Overloaded(ms)) => {
                     let mut details = ErrorDetails::new();

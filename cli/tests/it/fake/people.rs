@@ -33,11 +33,10 @@ impl PeopleService for Service {
                 .get(&request.login)
                 .cloned()
                 .ok_or_else(|| Status::not_found("no such login"))?;
-            let person = (request.action() != PersonAction::Remove).then_some(person);
             let invitation =
                 if request.action() == PersonAction::Reset { "second-secret" } else { "" }.to_owned();
             state.person_updates.push(request);
-            Ok(UpdatePersonResponse { header, person, invitation })
+            Ok(UpdatePersonResponse { header, person: Some(person), invitation })
         })
         .await
     }

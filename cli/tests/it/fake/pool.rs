@@ -4,8 +4,7 @@ use super::{Cluster, FakeNode, sample};
 use expect_test::Expect;
 use jiff::{Timestamp, tz::TimeZone};
 use millpool_cli::connection::Environment;
-use millpool_cli::parse::Clock;
-use millpool_cli::{Surroundings, run};
+use millpool_cli::{Clock, Surroundings, run};
 use millpool_proto::v1::*;
 use serde_json::Value;
 use std::io::{self, Write};
@@ -132,6 +131,7 @@ async fn run_to(
             now: Timestamp::from_second(now_s).unwrap(),
             zone: TimeZone::get("Asia/Shanghai").unwrap(),
         },
+        follows_simulated_clock: false,
         environment: Environment::default(),
         terminal: None,
         interrupted: Box::pin(interrupted),

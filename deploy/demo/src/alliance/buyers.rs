@@ -7,7 +7,6 @@ pub const BUYERS: [&str; 16] = [
 ];
 
 /// The names of [`BUYERS`].
-#[doc(hidden)]
 pub const BUYER_NAMES: [&str; BUYERS.len()] = [
     "鹬湾泵业",
     "云鹀电驱",

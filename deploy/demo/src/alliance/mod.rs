@@ -11,11 +11,8 @@ mod orders;
 mod shop_orders;
 mod shops;
 
-#[doc(hidden)]
-pub use buyers::BUYER_NAMES;
-pub use buyers::BUYERS;
+pub use buyers::{BUYER_NAMES, BUYERS};
 pub use orders::{Intent, Wish, wishes};
-#[doc(hidden)]
 pub use shop_orders::{ShopWish, shop_wishes};
 
 use millpool_proto::v1::{Machine, Member, Offer, Plant, Window};

@@ -37,7 +37,6 @@ const INTENTS: [(u32, Intent); 6] = [
 
 /// An order that is released when its material is ready.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ShopWish {
     /// The order, and how it is booked.
     pub wish: Wish,

@@ -34,7 +34,6 @@ const SHOPS: [(&str, &[MachineClass], Week); COMPANIES.len()] = [
 
 impl Alliance {
     /// 60 machines in machine shops, whatever number the blueprint names. A shop's machines share their shifts.
-    #[doc(hidden)]
     pub fn of_shops(blueprint: Blueprint) -> Self {
         let mut random = StdRng::seed_from_u64(blueprint.seed);
         let (members, plants) = companies(&mut random);

@@ -114,9 +114,7 @@ fn package(draft: &OwnDraft, number: u32) -> Result<OwnPackage, String> {
 fn show(done: &Done, output: &mut Output) -> Result<(), Failure> {
     let draft = &done.draft;
     if draft.status() == OwnDraftStatus::Ready && draft.catch_up.is_none() {
-        output.error(
-            "the draft has no packages: it is for another change, or the coordinators need an upgrade",
-        )?;
+        output.error("the draft has no packages, because it is for another change")?;
         return Err(Failure::Refused);
     }
 

@@ -1,10 +1,11 @@
 //! The flags that say what catching up may use.
 
 use crate::commands::own::keyed;
-use crate::parse::{self, flag};
 use clap::{ArgGroup, Args};
+use millpool_messages::Message;
 use millpool_proto::v1::{OwnCatchUpOptions, OwnPurchase, Size};
 use millpool_tables::text::fold;
+use millpool_tables::values::{self, flag};
 
 const KEYS: &str = "size=, mass=, material=, delivery=, from-step= or classes=";
 
@@ -13,7 +14,7 @@ const KEYS: &str = "size=, mass=, material=, delivery=, from-step= or classes=";
 #[command(group(ArgGroup::new("buying").args(["buy", "buy_late"]).multiple(true)))]
 pub(super) struct OptionArgs {
     /// The most overtime after a machine's last shift of a day, from 0h to 8h [default: 3h]
-    #[arg(long, value_name = "DURATION", value_parser = flag(parse::duration_s))]
+    #[arg(long, value_name = "DURATION", value_parser = flag(values::duration_s))]
     evening: Option<u32>,
     /// Machines may also work a shift on weekends and holidays
     #[arg(long)]
@@ -22,7 +23,7 @@ pub(super) struct OptionArgs {
     #[arg(long, value_name = "CNY", value_parser = flag(rate_fen))]
     overtime_rate: Option<u32>,
     /// Only these machines may work overtime [default: all]
-    #[arg(long, value_name = "NAME,...", alias = "machine")]
+    #[arg(long, value_name = "NAME,...")]
     machines: Vec<String>,
     /// An order that may be bought from the pool; repeatable. After its reference, give as needed size=Φ40x120
     /// mass=1.2kg material=steel delivery=1d from-step=2 classes=lathe,mill
@@ -32,16 +33,16 @@ pub(super) struct OptionArgs {
     #[arg(long, requires_all = ["size", "mass"])]
     buy_late: bool,
     /// Outer size of the raw workpiece, mm, unless --buy gives one
-    #[arg(long, value_name = "XxYxZ", requires = "buying", value_parser = flag(parse::workpiece))]
+    #[arg(long, value_name = "XxYxZ", requires = "buying", value_parser = flag(values::workpiece))]
     size: Option<Size>,
     /// Mass of the raw workpiece, unless --buy gives one
-    #[arg(long, requires = "buying", value_parser = flag(parse::mass_g))]
+    #[arg(long, requires = "buying", value_parser = flag(values::mass_g))]
     mass: Option<u64>,
     /// Material of the orders of --buy, and of late orders that have none
     #[arg(long, value_name = "NAME", requires = "buying")]
     material: Option<String>,
     /// Time from completion until bought parts are at your plant [default: 0s]
-    #[arg(long, value_name = "DURATION", requires = "buying", value_parser = flag(parse::duration_s))]
+    #[arg(long, value_name = "DURATION", requires = "buying", value_parser = flag(values::duration_s))]
     delivery: Option<u32>,
 }
 
@@ -61,15 +62,15 @@ impl OptionArgs {
             evening_s: self.evening,
             uses_days_off: self.days_off,
             overtime_fen_per_hour: self.overtime_rate,
-            machines: parse::list(&self.machines.join(",")),
+            machines: values::list(&self.machines.join(",")),
             purchases: self.buy.iter().map(named).collect::<Result<_, _>>()?,
             any_late_order: self.buy_late.then_some(defaults),
         })
     }
 }
 
-fn rate_fen(text: &str) -> Result<u32, String> {
-    u32::try_from(parse::money_fen(text)?).map_err(|_| "an hourly cost in CNY, e.g. 60".to_owned())
+fn rate_fen(text: &str) -> Result<u32, Message> {
+    u32::try_from(values::money_fen(text)?).map_err(|_| Message::verbatim("an hourly cost in CNY, e.g. 60"))
 }
 
 fn purchase(text: &str, defaults: &OwnPurchase) -> Result<OwnPurchase, String> {
@@ -89,13 +90,13 @@ fn purchase(text: &str, defaults: &OwnPurchase) -> Result<OwnPurchase, String> {
 
 fn set(purchase: &mut OwnPurchase, setting: &str) -> Result<(), String> {
     let (key, value) = setting.split_once('=').unwrap_or((setting, ""));
-    let bad = |accepted: String| format!("{key} '{value}' is not {accepted}");
+    let bad = |accepted: Message| format!("{key} '{value}' is not {accepted}");
 
     match fold(key).as_str() {
-        "size" => purchase.size = Some(parse::workpiece(value).map_err(bad)?),
-        "mass" => purchase.mass_g = parse::mass_g(value).map_err(bad)?,
+        "size" => purchase.size = Some(values::workpiece(value).map_err(bad)?),
+        "mass" => purchase.mass_g = values::mass_g(value).map_err(bad)?,
         "material" => purchase.material = value.to_owned(),
-        "delivery" => purchase.delivery_s = parse::duration_s(value).map_err(bad)?,
+        "delivery" => purchase.delivery_s = values::duration_s(value).map_err(bad)?,
         "from-step" => purchase.from_step = step_index(value).map_err(bad)?,
         // A class may be empty or repeat, because its position is its step.
         "classes" => {
@@ -106,9 +107,9 @@ fn set(purchase: &mut OwnPurchase, setting: &str) -> Result<(), String> {
     Ok(())
 }
 
-fn step_index(text: &str) -> Result<u32, String> {
-    let index = parse::count(text).ok().and_then(|number| number.checked_sub(1));
-    index.ok_or_else(|| "a step's number, from 1".to_owned())
+fn step_index(text: &str) -> Result<u32, Message> {
+    let index = values::count(text).ok().and_then(|number| number.checked_sub(1));
+    index.ok_or_else(|| Message::verbatim("a step's number, from 1"))
 }
 
 #[cfg(test)]
@@ -127,7 +128,7 @@ mod tests {
         let expected = OwnPurchase {
             reference: "WO 17".into(),
             from_step: 1,
-            size: parse::workpiece("10x20x30").ok(),
+            size: values::workpiece("10x20x30").ok(),
             mass_g: 500,
             class_names: ["", "mill", "mill"].map(String::from).into(),
             delivery_s: 3600,

@@ -7,10 +7,10 @@ use crate::commands::sections::section;
 use crate::display;
 use crate::failure::Failure;
 use crate::output::{Output, Sheet};
-use crate::parse::Clock;
 use millpool_proto::v1::{
     OwnBottleneck, OwnDraft, OwnOrderStatus, OwnPackage, OwnPackagePurchase, OwnUnquoted,
 };
+use millpool_tables::values::Clock;
 
 /// A draft's packages by number. Number 0 is the free replan, which lists only the orders that it makes late.
 pub(super) fn packages(draft: &OwnDraft) -> Vec<OwnPackage> {

@@ -67,8 +67,11 @@ pub struct Planners {
 /// The own work of all plants that plan it.
 #[derive(Default)]
 pub struct Summary {
+    /// How many plants plan their own work.
     pub plants: usize,
+    /// The own orders that were added.
     pub added: usize,
+    /// The sum of the plants' totals.
     pub totals: v1::OwnTotals,
     /// The next seven days of their machines, as the operator sees them.
     pub load: v1::WeekLoad,
