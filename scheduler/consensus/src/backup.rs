@@ -1,6 +1,6 @@
 //! Backup, salvage and restore: moving a state from one cluster to another.
 //!
-//! - [`Handle::backup`] exports a running cluster's state as a snapshot file followed by its segments.
+//! - [`Handle::stream_backup`] exports a running cluster's state as a snapshot file followed by its segments.
 //! - [`salvage`] reads the store of a node that has lost its cluster, without changing it.
 //! - [`restore`] creates the store of a new cluster's first node. The others join normally, so all start from one state.
 //!
@@ -19,7 +19,7 @@ use super::types::{
 };
 use super::{Options, StateMachine, format, limits, log, start};
 use bytes::Bytes;
-use futures::stream::{BoxStream, StreamExt as _, TryStreamExt as _};
+use futures::stream::{BoxStream, StreamExt as _};
 use millpool_proto::log::v1 as pb;
 use openraft::EntryPayload;
 use openraft::impls::leader_id_std::LeaderId;
@@ -66,13 +66,7 @@ impl<S: StateMachine> Handle<S> {
         &self.0.snapshots.archive
     }
 
-    /// The applied state as the bytes of a backup's file.
-    pub async fn backup(&self) -> io::Result<(Revision, Vec<Bytes>)> {
-        let Backup { revision, parts, .. } = self.stream_backup().await?;
-        Ok((revision, parts.try_collect().await?))
-    }
-
-    /// The same, with one segment in memory at a time.
+    /// The applied state as a backup's file, with one segment in memory at a time.
     pub async fn stream_backup(&self) -> io::Result<Backup> {
         let (view, cluster_id, snapshots) =
             (self.state(), self.cluster_id().to_owned(), self.0.snapshots.clone());
@@ -133,7 +127,6 @@ pub fn backup_segments(
 }
 
 /// Checks the checksums of a whole backup file, without decoding its state.
-#[doc(hidden)]
 pub fn verify_backup(file: Bytes) -> Result<(), DecodeError> {
     let (body, segments) = split_backup(file)?;
     body.verify(&body.header.cluster_id)?;
@@ -205,17 +198,8 @@ pub async fn salvage<S: StateMachine>(storage: &Storage, initial: S) -> Result<S
 }
 
 /// Creates the store of a new single-node cluster, which continues from `taken` under a new cluster id.
+/// `segments` are the files from [`backup_segments`].
 pub async fn restore<S: StateMachine>(
-    storage: &Storage,
-    options: &Options,
-    addresses: Addresses,
-    taken: &ExportedState<S>,
-) -> Result<(), StartError> {
-    restore_with(storage, options, addresses, taken, Vec::new()).await
-}
-
-/// [`restore`] for a state that has segments, with their files from [`backup_segments`].
-pub async fn restore_with<S: StateMachine>(
     storage: &Storage,
     options: &Options,
     addresses: Addresses,

@@ -378,7 +378,6 @@ impl<S: StateMachine> Handle<S> {
     }
 
     /// The connection for files to another member, apart from the log's, and the address that requests on it carry.
-    #[doc(hidden)]
     pub fn files_link(
         &self,
         node: NodeId,

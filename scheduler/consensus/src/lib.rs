@@ -19,7 +19,6 @@
 pub mod archive;
 mod backup;
 mod coalesce;
-mod compat;
 pub mod disk;
 mod error;
 mod format;
@@ -31,7 +30,6 @@ mod machine;
 mod membership;
 mod network;
 mod options;
-#[doc(hidden)]
 pub mod progress;
 mod read_index;
 mod replay_time;
@@ -48,11 +46,9 @@ mod suite;
 mod types;
 mod view;
 
-#[doc(hidden)]
-pub use backup::verify_backup;
 pub use backup::{
-    Backup, ExportedState, Salvaged, backup_file, backup_segments, read_backup, restore, restore_with,
-    salvage,
+    Backup, ExportedState, Salvaged, backup_file, backup_segments, read_backup, restore, salvage,
+    verify_backup,
 };
 pub use disk::{Offload, Storage};
 pub use error::{
@@ -68,9 +64,6 @@ pub use start::start;
 pub use subscription::{Change, Lagged, Subscription};
 pub use types::{Addresses, LeaderHint, Member, NodeId, Revision, Term};
 pub use view::View;
-
-// The name in release 20c6791.
-pub use backup::ExportedState as Taken;
 
 /// The default log filter. Libraries log warnings only. Failed heartbeats are left out, because replication already reports
 /// an unreachable node every 1.5 s.

@@ -28,7 +28,7 @@ const TRANSFER_DEADLINE: Duration = Duration::from_secs(5);
 
 impl<S: StateMachine> Handle<S> {
     /// Whether this node belongs to a cluster already.
-    pub async fn is_initialized(&self) -> Result<bool, MembershipError> {
+    async fn is_initialized(&self) -> Result<bool, MembershipError> {
         let stopped = |_| MembershipError::Stopped(self.0.stop.get().unwrap_or(super::StopReason::Shutdown));
         self.0.raft.is_initialized().await.map_err(stopped)
     }
@@ -82,7 +82,7 @@ impl<S: StateMachine> Handle<S> {
         let mut least = self.0.options.format_max;
         for member in self.status().members.iter().filter(|member| member.node_id != self.node_id()) {
             let found = self.0.peers.identify(member.node_id, &member.addresses.peers).await?;
-            least = least.min(found.format_max.max(1));
+            least = least.min(found.format_max);
         }
         Ok(least)
     }

@@ -48,13 +48,8 @@ impl Transport {
         Self::new("http", Arc::new(move |endpoint| Ok(resolver.connect(&endpoint))))
     }
 
-    /// HTTP/2 on TLS.
-    pub fn tls(config: ClientTlsConfig) -> Self {
-        Self::renewable_tls(watch::channel(config).1)
-    }
-
-    /// The same with a certificate that can change. Calls then use new connections, and open ones finish on the old.
-    pub fn renewable_tls(config: watch::Receiver<ClientTlsConfig>) -> Self {
+    /// HTTP/2 on TLS. When the certificate changes, calls use new connections, and open ones finish on the old.
+    pub fn tls(config: watch::Receiver<ClientTlsConfig>) -> Self {
         let (resolver, renewed) = (Resolver::default(), Some(Arc::new(Mutex::new(config.clone()))));
         let dial =
             move |endpoint: Endpoint| Ok(resolver.connect(&endpoint.tls_config(config.borrow().clone())?));

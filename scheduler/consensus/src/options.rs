@@ -28,7 +28,7 @@ pub struct Options {
     /// replaced after one to two of these.
     pub election_timeout_max: Duration,
     /// How long a snapshot's transfer may make no progress, which includes its installation. A
-    /// large one has [more](limits::SNAPSHOT_BYTES_PER_SECOND_MIN).
+    /// large one has more.
     pub snapshot_timeout: Duration,
     /// Entries after which a new snapshot is written, at the latest.
     pub snapshot_every_entries: u64,

@@ -21,7 +21,6 @@ pub struct Progress {
 
 /// The transfer has stopped, or is slower than [`BYTES_PER_SECOND_MIN`].
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Stalled;
 
 impl Progress {

@@ -1,8 +1,8 @@
 //! A connection to a peer, which sends no faster than the link carries.
 //!
 //! Request bodies leave in pieces, as the [`Window`] allows. HTTP/2 does not tell a sender what has
-//! arrived, so a probe follows the pieces on the same connection. A peer of any release answers
-//! it, without its disk.
+//! arrived, so a probe follows the pieces on the same connection. The peer answers it without
+//! its disk.
 
 use super::window::{PIECE_BYTES_MIN, Window};
 use crate::limits;

@@ -2,10 +2,11 @@
 
 use crate::cluster::{Cluster, Disk, addresses, free_address, options, plain};
 use crate::ledger::{Ledger, number};
+use futures::TryStreamExt as _;
 use millpool_scheduler_consensus::disk::memory::MemoryDisk;
 use millpool_scheduler_consensus::{
-    ExportedState, Offload, Options, StartError, StateMachine as _, backup_file, read_backup, restore,
-    salvage,
+    Backup, ExportedState, Offload, Options, StartError, StateMachine as _, backup_file, read_backup,
+    restore, salvage,
 };
 
 #[tokio::test]
@@ -23,7 +24,7 @@ async fn a_state_newer_than_its_header_is_damaged() {
     assert!(refused.contains("header has revision 6, but its state has 7"), "{refused}");
 
     let disk = MemoryDisk::new().storage(Offload::Inline);
-    restore(&disk, &options(1), addresses("127.0.0.1:1"), &taken(6)).await.expect("it is empty");
+    restore(&disk, &options(1), addresses("127.0.0.1:1"), &taken(6), Vec::new()).await.expect("it is empty");
     let refused = salvage(&disk, Ledger::default()).await.expect_err("it is the same").to_string();
     assert!(refused.contains("header has revision 6, but its state has 7"), "{refused}");
 }
@@ -36,7 +37,9 @@ async fn a_restored_cluster_keeps_the_state_and_accepts_members() {
     lost.handle(leader).trigger_snapshot().await.expect("it is written");
     lost.propose_all(40..60).await;
     let hash = lost.agree().await.hash();
-    let (revision, file) = lost.handle(leader).backup().await.expect("it is put together");
+    let Backup { revision, parts, .. } =
+        lost.handle(leader).stream_backup().await.expect("it is put together");
+    let file: Vec<_> = parts.try_collect().await.expect("it is read");
     (1..=3).for_each(|node| lost.kill(node));
 
     // The leader's backup and another node's salvaged store give the same state.
@@ -48,7 +51,7 @@ async fn a_restored_cluster_keeps_the_state_and_accepts_members() {
         assert_eq!((taken.cluster_id.as_str(), taken.state.hash()), ("test", hash));
         assert!(taken.revision >= revision, "{} of {revision}", taken.revision);
     }
-    let refused = restore(&left, &options(1), addresses("127.0.0.1:1"), &backup).await;
+    let refused = restore(&left, &options(1), addresses("127.0.0.1:1"), &backup, Vec::new()).await;
     assert!(matches!(refused, Err(StartError::NotEmpty(_))), "{refused:?}");
 
     // Only the first node is restored; the others join normally.
@@ -57,7 +60,9 @@ async fn a_restored_cluster_keeps_the_state_and_accepts_members() {
     let mut first = options(1);
     elsewhere(&mut first);
     let jumped = ExportedState { revision: salvaged.revision + 1_000_000_000, ..salvaged };
-    restore(&disk.storage(Offload::Threads), &first, addresses(&listen), &jumped).await.expect("it is empty");
+    restore(&disk.storage(Offload::Threads), &first, addresses(&listen), &jumped, Vec::new())
+        .await
+        .expect("it is empty");
     let mut again = Cluster::started(1, Disk::Memory(disk), listen, elsewhere).await;
     assert!(again.propose(60).await.expect("it is committed") > jumped.revision);
     let folder = tempfile::tempdir().expect("a folder");
