@@ -11,14 +11,14 @@ use millpool_alliance::{Command, Entry, Format, PlanKind, PrincipalId, Refusal, 
 use millpool_demo::alliance::{Alliance, Blueprint, TIME_ZONE};
 use millpool_demo::small::Orders;
 use millpool_proto::v1;
-use millpool_scheduler::consensus::StateMachine as _;
-use millpool_scheduler::planner::{
+use millpool_scheduler_consensus::StateMachine as _;
+use millpool_scheduler_planner::{
     optimise::{Improvement, Problem},
     pool::Pool,
     quote,
 };
-use millpool_scheduler::replica::Replica;
-use millpool_scheduler::wire::{booking, command, registry};
+use millpool_scheduler_store::replica::Replica;
+use millpool_scheduler_store::wire::{booking, command, registry};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 

@@ -1,12 +1,13 @@
 //! `millpool-scheduler`: runs one coordinator, or a subcommand that sets one up or recovers its data.
 //!
-//! [`Flags`] defines the command line, and [`serve`] starts and stops the node.
+//! [`Flags`] defines the command line, and [`serve`] starts and stops the node. The crates in this folder do the
+//! work, and ARCHITECTURE.md follows one booking through them.
 
 mod program;
 
 use clap::{CommandFactory as _, FromArgMatches as _};
-use millpool_scheduler::config::{Act, Flags, FullConfig, exit};
-use millpool_scheduler::{planner, serve};
+use millpool_scheduler_server::config::{Act, Config, Flags, exit};
+use millpool_scheduler_server::serve;
 use program::exit_code::{self, fail, report};
 use program::{commands, logging, signals};
 use std::io::{self, IsTerminal as _};
@@ -24,8 +25,10 @@ static MEMORY: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 // Clippy is exempt, because it may run with all features and builds no executable.
 #[cfg(not(clippy))]
-const _: () =
-    assert!(!millpool_scheduler::injected::ENABLED, "the coordinator must not be built with injected bugs");
+const _: () = assert!(
+    !millpool_scheduler_store::injected::ENABLED,
+    "the coordinator must not be built with injected bugs"
+);
 
 fn main() -> ExitCode {
     // A coordinator analyses uploaded files in a child process of this executable.
@@ -51,16 +54,15 @@ fn run_with_settings(flags: Flags) -> ExitCode {
     let Flags { check_config, check_stores, .. } = flags;
     let act = flags.act.clone();
 
-    let mut full = match FullConfig::load(flags) {
-        Ok(full) => full,
+    let config = match Config::load(flags) {
+        Ok(config) => config,
         Err(error) => return fail(exit::CONFIG, error),
     };
-    full.commit = env!("MILLPOOL_COMMIT");
     if check_config {
-        return commands::check_config(&full);
+        return commands::check_config(&config);
     }
 
-    if let Err(error) = logging::start(&full.config) {
+    if let Err(error) = logging::start(&config) {
         return fail(exit::CONFIG, error);
     }
     let runtime = match Runtime::new() {
@@ -69,23 +71,24 @@ fn run_with_settings(flags: Flags) -> ExitCode {
     };
 
     if check_stores {
-        return report(runtime.block_on(serve::check_stores(&full.config)));
+        return report(runtime.block_on(serve::check_stores(&config)));
     }
     match act {
-        Some(act) => runtime.block_on(commands::recover(&act, &full.config, full.drill)),
-        None => run_node(runtime, full),
+        Some(act) => runtime.block_on(commands::recover(&act, &config)),
+        None => run_node(runtime, config),
     }
 }
 
 /// Runs the coordinator until a signal or a failure stops it.
-fn run_node(runtime: Runtime, full: FullConfig) -> ExitCode {
+fn run_node(runtime: Runtime, config: Config) -> ExitCode {
     // Check at startup, because `is_terminal` is false after a hangup.
     let in_terminal = io::stderr().is_terminal();
     let shutdown = Box::pin(signals::signalled(in_terminal));
-    let outcome = runtime.block_on(serve::run_full(full, millpool_web::FILES, shutdown));
+    let outcome =
+        runtime.block_on(serve::run(config, millpool_web::FILES, env!("MILLPOOL_COMMIT"), shutdown));
 
     runtime.shutdown_timeout(RUNTIME_SHUTDOWN);
-    planner::await_stragglers();
+    millpool_scheduler_planner::await_stragglers();
 
     match outcome {
         Ok(()) => ExitCode::from(exit::OK),

@@ -4,6 +4,7 @@ use crate::{Shared, json};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, Uri, header};
 use axum::response::{IntoResponse as _, Response};
 use flate2::read::GzDecoder;
+use mime_guess::mime;
 use std::io::Read as _;
 use std::path::PathBuf;
 
@@ -18,7 +19,7 @@ pub enum Assets {
 
 impl Assets {
     async fn get(&self, path: &str, request: &HeaderMap) -> Option<Response> {
-        let media_type = media_type(path);
+        let media_type = &*media_type(path);
         match self {
             Assets::Embedded(files) => {
                 let (_, packed) = files.iter().find(|(name, _)| *name == path)?;
@@ -65,16 +66,12 @@ pub(crate) async fn file(app: Shared, uri: Uri, request: HeaderMap) -> Response 
     response
 }
 
-fn media_type(path: &str) -> &'static str {
-    match path.rsplit('.').next().unwrap_or_default() {
-        "html" => "text/html; charset=utf-8",
-        "js" | "mjs" => "text/javascript; charset=utf-8",
-        "css" => "text/css; charset=utf-8",
-        "json" | "webmanifest" => "application/json",
-        "txt" | "md" => "text/plain; charset=utf-8",
-        "svg" => "image/svg+xml",
-        "png" => "image/png",
-        "woff2" => "font/woff2",
-        _ => "application/octet-stream",
+/// The app's texts are all UTF-8.
+fn media_type(path: &str) -> String {
+    let media_type = mime_guess::from_path(path).first_or_octet_stream();
+    if media_type.type_() == mime::TEXT {
+        format!("{media_type}; charset=utf-8")
+    } else {
+        media_type.to_string()
     }
 }

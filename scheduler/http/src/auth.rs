@@ -32,9 +32,9 @@ fn respond(app: &App, request: &HeaderMap, known: Option<web::Session>) -> Resul
         clock_scale: app.core.clock.stretch_s(Duration::from_secs(1)) as u32,
         setup_needed: app.core.needs_first_operator(),
         oidc_name: app.oidc.as_ref().map(|oidc| oidc.settings.name.clone()).unwrap_or_default(),
-        is_demo: app.is_demo,
+        is_demo: app.settings.is_demo,
         is_drill: app.core.is_drill(),
-        web_url: app.web_url.clone().unwrap_or_default(),
+        web_url: app.settings.web_url.clone().unwrap_or_default(),
         ..known.unwrap_or_default()
     };
     json::respond("web.v1.Session", &session, request)

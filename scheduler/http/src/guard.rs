@@ -4,6 +4,7 @@ use crate::error::{Error, Result};
 use crate::proxies::{Client, Peer};
 use crate::{App, Shared, throttle};
 use axum::extract::Request;
+use axum::http::uri::Authority;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Redirect, Response};
@@ -12,10 +13,10 @@ use millpool_alliance::{Reason, Refusal};
 use millpool_messages::{Message, msg};
 use millpool_scheduler_service::api::{Exchange, IN_DOUBT, SIDE, failed_with, reasons};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use std::net::IpAddr;
 use std::time::Duration;
 use tonic::Code;
 use tonic::metadata::MetadataMap;
+use url::Host;
 
 pub(crate) const SESSION: &str = "millpool_session";
 
@@ -25,7 +26,7 @@ const POLICY: &str = "default-src 'self'; script-src 'self'; style-src 'self' 'u
 
 pub(crate) async fn guard(app: Shared, mut request: Request, next: Next) -> Response {
     if let Some(&Peer(peer)) = request.extensions().get() {
-        let client = throttle::network(app.trusted_proxies.client(peer, request.headers()));
+        let client = throttle::network(app.settings.trusted_proxies.client(peer, request.headers()));
         request.extensions_mut().insert(Client(client));
     }
     let exchange = Exchange::begin(&app.core, &request);
@@ -91,6 +92,16 @@ fn is_navigation(request: &Request) -> bool {
         && text(headers, "sec-fetch-dest").is_none_or(|destination| destination == "document")
 }
 
+/// Whether the host of a URL is this machine.
+pub fn is_loopback(host: &str) -> bool {
+    match Host::parse(host) {
+        Ok(Host::Domain(name)) => name == "localhost",
+        Ok(Host::Ipv4(address)) => address.is_loopback(),
+        Ok(Host::Ipv6(address)) => address.is_loopback(),
+        Err(_) => false,
+    }
+}
+
 /// A development node believes any token, so a site that points its own name at this machine must not reach it.
 fn check_host(app: &App, request: &Request) -> Result<()> {
     let named = request
@@ -99,10 +110,9 @@ fn check_host(app: &App, request: &Request) -> Result<()> {
         .map(|authority| authority.as_str())
         .or_else(|| text(request.headers(), "host"));
     let named = named.unwrap_or_default();
-    let host = named.rsplit_once(':').filter(|(_, port)| !port.contains(']')).map_or(named, |(host, _)| host);
-    let is_local = host == "localhost"
-        || host.ends_with(".localhost")
-        || host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
+    let is_local = named
+        .parse::<Authority>()
+        .is_ok_and(|named| is_loopback(named.host()) || named.host().ends_with(".localhost"));
     match is_local || !app.core.access.insecure_dev {
         true => Ok(()),
         false => Err(not_allowed(

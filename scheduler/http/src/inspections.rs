@@ -205,7 +205,7 @@ async fn analyse(files: Files, progress: &mpsc::Sender<Bytes>) -> std::result::R
     let (mut input, output) = child.stdin.take().zip(child.stdout.take()).ok_or_else(absent)?;
     for ((file, reading), mut content) in files {
         input
-            .write_all(worker::header_as(&file.name, file.bytes, reading).as_bytes())
+            .write_all(worker::header(&file.name, file.bytes, reading).as_bytes())
             .await
             .map_err(internal)?;
         while let Some(part) = content.try_next().await? {

@@ -9,7 +9,7 @@ use flate2::{Compression, read::MultiGzDecoder, write::GzEncoder};
 use http_body_util::{BodyExt as _, LengthLimitError, Limited};
 use millpool_alliance::{Reason, Refusal};
 use millpool_messages::msg;
-use millpool_scheduler_service::Progress;
+use millpool_scheduler_consensus::progress::Progress;
 pub(crate) use millpool_scheduler_service::api::SCHEMA as DESCRIPTORS;
 use prost::Message;
 use prost_reflect::{DynamicMessage, MessageDescriptor};
@@ -170,7 +170,7 @@ pub(crate) fn accepts_gzip(request: &HeaderMap) -> bool {
 }
 
 /// A response, compressed if that helps and the client accepts it.
-pub(crate) fn compressed(request: &HeaderMap, media_type: &'static str, body: Bytes) -> Response {
+pub(crate) fn compressed(request: &HeaderMap, media_type: &str, body: Bytes) -> Response {
     let media_type = (header::CONTENT_TYPE, media_type);
     if body.len() >= COMPRESS_FROM && accepts_gzip(request) {
         let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());

@@ -23,10 +23,10 @@ mod transcode;
 
 pub use assets::Assets;
 pub use auth::ResetMailer;
-pub use listener::{Accepted, Io, serve, serve_accepted};
+pub use guard::is_loopback;
+pub use listener::{Accepted, Io, serve};
 pub use oidc::{OidcOptions, OidcSettings};
 pub use proxies::TrustedProxies;
-#[doc(hidden)]
 pub use transcode::transcode;
 
 use axum::Router;
@@ -47,16 +47,8 @@ pub struct Settings {
     pub oidc: Option<OidcSettings>,
     /// The web app.
     pub assets: Assets,
-}
-
-/// Settings that have defaults.
-#[derive(Clone, Debug, Default)]
-#[non_exhaustive]
-pub struct Options {
     /// The proxies that may state a client's address.
     pub trusted_proxies: TrustedProxies,
-    /// Adjustments for the OpenID Connect provider.
-    pub oidc: OidcOptions,
     /// The web app's configured address, which printed links use.
     pub web_url: Option<String>,
     /// The node belongs to `millpool-demo`, so the web app shows the demo's banner.
@@ -72,43 +64,27 @@ struct App {
     inspections: inspections::Workers,
     oidc: Option<oidc::Provider>,
     mailer: Option<Arc<dyn ResetMailer>>,
-    trusted_proxies: TrustedProxies,
-    web_url: Option<String>,
-    is_demo: bool,
 }
 
 type Shared = axum::extract::State<Arc<App>>;
 type Handler = MethodRouter<Arc<App>>;
 
-/// Every route of the web listener. `services` are the node's gRPC services.
-pub fn router(core: Core, services: Routes, settings: Settings) -> Router {
-    router_with(core, services, settings, Options::default())
-}
-
-/// The same as [`router`], with options.
-pub fn router_with(core: Core, services: Routes, settings: Settings, options: Options) -> Router {
-    router_with_mailer(core, services, settings, options, None)
-}
-
-/// The same as [`router_with`]. With a mailer, people can reset their own passwords.
-pub fn router_with_mailer(
+/// Every route of the web listener. `services` are the node's gRPC services. With a mailer, people can reset their
+/// own passwords.
+pub fn router(
     core: Core,
     services: Routes,
     mut settings: Settings,
-    options: Options,
     mailer: Option<Arc<dyn ResetMailer>>,
 ) -> Router {
     let app = Arc::new(App {
         mailer,
         core,
         backend: backend::Backend(services),
-        oidc: settings.oidc.take().map(|oidc| oidc::Provider::new(oidc, options.oidc)),
+        oidc: settings.oidc.take().map(oidc::Provider::new),
         settings,
         throttle: throttle::Throttle::default(),
         inspections: inspections::Workers::default(),
-        trusted_proxies: options.trusted_proxies,
-        web_url: options.web_url,
-        is_demo: options.is_demo,
     });
     routes()
         .into_iter()
@@ -118,7 +94,6 @@ pub fn router_with_mailer(
 }
 
 /// Each route's path, and the RPC whose rule admits to it.
-#[doc(hidden)]
 pub fn route_rules() -> Vec<(&'static str, Option<&'static str>)> {
     routes().into_iter().map(|(route, rule, _)| (route, rule)).collect()
 }

@@ -46,17 +46,6 @@ impl Accepted {
 /// Serves `router` until `stop` is true, and then lets open requests end.
 pub async fn serve(
     router: Router,
-    incoming: BoxStream<'static, (Box<dyn Io>, IpAddr)>,
-    tls: Option<Arc<ServerConfig>>,
-    stop: watch::Receiver<bool>,
-) {
-    let incoming = incoming.map(|(io, peer)| Accepted::new(io, peer, Weak::new())).boxed();
-    serve_accepted(router, incoming, tls, stop).await;
-}
-
-/// The same as [`serve`], for connections with an idle timeout.
-pub async fn serve_accepted(
-    router: Router,
     mut incoming: BoxStream<'static, Accepted>,
     tls: Option<Arc<ServerConfig>>,
     stop: watch::Receiver<bool>,

@@ -10,12 +10,14 @@ mod issued;
 mod renewal;
 
 use crate::api::Core;
+use crate::backoff::pause_after;
 use crate::checks::{Check, Depth, Finding, Subject};
 use crate::config::AcmeSettings;
 use crate::connections;
 use crate::failed::Failed;
 use authority::{Authority, Refused};
 use backoff::Backoff;
+use backon::ExponentialBuilder;
 use futures::future::BoxFuture;
 use issued::{Issued, Store};
 use millpool_messages::{Message, msg, printable};
@@ -271,7 +273,9 @@ fn validation_remedy(name: &str) -> Message {
 
 /// Quadruples with each failure. Up to a quarter is added at random, so that nodes do not ask together.
 fn retry_pause(failures: u32, random: u32) -> Duration {
-    let pause = FIRST_RETRY.saturating_mul(4_u32.saturating_pow(failures - 1)).min(PAUSE_MAX);
+    let pauses =
+        ExponentialBuilder::new().with_min_delay(FIRST_RETRY).with_factor(4.0).with_max_delay(PAUSE_MAX);
+    let pause = pause_after(failures, pauses);
     pause + pause * (random % 250) / 1000
 }
 

@@ -8,14 +8,13 @@ mod web;
 mod web_options;
 
 pub(crate) use acme::AcmeSettings;
-pub use backups::Backups;
+pub(crate) use backups::Backups;
 pub(crate) use flags::Settings;
 pub use flags::{Act, Flags};
-pub use web::{Drawings, Oidc, Web};
+pub(crate) use web::{Drawings, Web};
 
 use crate::consensus::{self, Addresses, StartError};
 use crate::invitation::Invitation;
-use millpool_alliance::Format;
 use millpool_metrics::otlp;
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -58,85 +57,84 @@ impl FirstMember {
 
 /// How the public and the peers' listeners prove who they are.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Tls {
+pub(crate) struct Tls {
     /// Certificate chain, PEM.
-    pub cert: PathBuf,
+    pub(crate) cert: PathBuf,
     /// Private key, PEM.
-    pub key: PathBuf,
+    pub(crate) key: PathBuf,
     /// The peers' authority, PEM.
-    pub peer_ca: Option<PathBuf>,
+    pub(crate) peer_ca: Option<PathBuf>,
 }
 
 /// The settings in force.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub struct Config {
     /// This node's id.
-    pub node_id: u64,
+    pub(crate) node_id: u64,
     /// The cluster's name.
-    pub cluster_id: String,
+    pub(crate) cluster_id: String,
     /// Where log and snapshots are kept.
-    pub data_dir: PathBuf,
+    pub(crate) data_dir: PathBuf,
     /// A cluster of one.
-    pub single: bool,
+    pub(crate) single: bool,
     /// The first members, this node among them.
-    pub initial_cluster: Vec<FirstMember>,
+    pub(crate) initial_cluster: Vec<FirstMember>,
     /// For clients and agents.
-    pub public_listen: SocketAddr,
+    pub(crate) public_listen: SocketAddr,
     /// For other coordinators.
-    pub peer_listen: SocketAddr,
+    pub(crate) peer_listen: SocketAddr,
     /// For metrics and health.
-    pub metrics_listen: SocketAddr,
+    pub(crate) metrics_listen: SocketAddr,
     /// The web listener, if it is on.
-    pub web: Option<Web>,
+    pub(crate) web: Option<Web>,
+    /// Where the web certificate comes from, if not from a file.
+    pub(crate) acme: Option<AcmeSettings>,
     /// Where drawings are kept.
-    pub drawings: Drawings,
+    pub(crate) drawings: Drawings,
     /// Scheduled backups, if they are on.
-    pub backups: Option<Backups>,
+    pub(crate) backups: Option<Backups>,
+    /// The stores for which a flag or the environment replaces the place in the file.
+    pub(crate) overridden_stores: Vec<&'static str>,
     /// The file of webhooks.
-    pub webhooks_file: Option<PathBuf>,
+    pub(crate) webhooks_file: Option<PathBuf>,
     /// The hosts that they may reach, separated by commas.
-    pub webhook_hosts: String,
+    pub(crate) webhook_hosts: String,
+    /// The file that names the mail server.
+    pub(crate) smtp_file: Option<PathBuf>,
     /// The first operator's invitation.
-    pub operator_invitation: Option<Invitation>,
+    pub(crate) operator_invitation: Option<Invitation>,
     /// Where clients reach this node.
-    pub public_address: String,
+    pub(crate) public_address: String,
     /// Where other coordinators reach this node.
-    pub peer_address: String,
+    pub(crate) peer_address: String,
     /// Development.
-    pub insecure_dev: bool,
+    pub(crate) insecure_dev: bool,
     /// Certificates; None only in development.
-    pub tls: Option<Tls>,
+    pub(crate) tls: Option<Tls>,
     /// The first operator's token.
-    pub operator_token_file: Option<PathBuf>,
+    pub(crate) operator_token_file: Option<PathBuf>,
     /// Pause between optimisations, ms.
-    pub optimise_every_ms: u64,
+    pub(crate) optimise_every_ms: u64,
     /// Time for one, ms.
-    pub optimise_for_ms: u64,
+    pub(crate) optimise_for_ms: u64,
     /// Solver threads.
-    pub solver_threads: usize,
+    pub(crate) solver_threads: usize,
+    /// Whether the solver's threads use only free cores.
+    pub(crate) solver_is_idle: bool,
     /// How long an agent is away before its plant counts as silent, s.
-    pub silent_after_s: u64,
+    pub(crate) silent_after_s: u64,
     /// Log entries between snapshots.
-    pub snapshot_every: u64,
-    /// Newest format of log and snapshots.
-    pub format_max: Format,
+    pub(crate) snapshot_every: u64,
     /// Where meters are sent.
-    pub otlp: Option<otlp::Settings>,
+    pub(crate) otlp: Option<otlp::Settings>,
     /// How fast the clock runs.
-    pub clock_scale: i64,
+    pub(crate) clock_scale: i64,
     /// Since when, ms since the Unix epoch.
-    pub clock_epoch_ms: i64,
+    pub(crate) clock_epoch_ms: i64,
     /// Log filter.
     pub log: String,
     /// Log as JSON lines.
     pub log_json: bool,
-}
-
-fn format(number: u32) -> Result<Format, BadSetting> {
-    let accepted = || format!("{} to {}", Format::OLDEST, Format::NEWEST);
-    Format::of(number)
-        .filter(|format| *format >= Format::OLDEST)
-        .ok_or_else(|| bad("format_max", number, accepted()))
 }
 
 /// A setting that cannot be.
@@ -186,44 +184,7 @@ impl Flags {
     }
 }
 
-/// Every setting in force. Callers may build a [`Config`] as a literal, so settings that need a new field are added here.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct FullConfig {
-    /// The main settings.
-    pub config: Config,
-    /// The web listener's options.
-    pub web: millpool_scheduler_http::Options,
-    /// The file that names the mail server.
-    pub smtp_file: Option<PathBuf>,
-    /// Whether the command is `restore --drill`.
-    pub drill: bool,
-    /// The commit that the program was built from.
-    pub commit: &'static str,
-    /// Whether the solver's threads use only free cores.
-    pub(crate) solver_is_idle: bool,
-    /// Where the web certificate comes from, if not from a file.
-    pub(crate) acme: Option<AcmeSettings>,
-    /// The stores for which a flag or the environment replaces the place in the file.
-    pub(crate) overridden_stores: Vec<&'static str>,
-}
-
-impl From<Config> for FullConfig {
-    fn from(config: Config) -> Self {
-        FullConfig {
-            config,
-            web: Default::default(),
-            smtp_file: None,
-            drill: false,
-            commit: "unknown",
-            solver_is_idle: true,
-            acme: None,
-            overridden_stores: Vec::new(),
-        }
-    }
-}
-
-impl FullConfig {
+impl Config {
     /// Puts file, environment and flags together, and checks the whole.
     pub fn load(flags: Flags) -> Result<Self, BadSetting> {
         let only_uses_stores = flags.check_stores || matches!(flags.act, Some(Act::FetchBackup { .. }));
@@ -240,32 +201,11 @@ impl FullConfig {
             // It opens no listener, and must work when the nodes' certificates are lost.
             settings.single = Some(true);
         }
-        Ok(FullConfig { drill: flags.drill.0, overridden_stores, ..FullConfig::of(settings)? })
-    }
-
-    pub(crate) fn of(settings: Settings) -> Result<Self, BadSetting> {
-        Ok(FullConfig {
-            web: web_options::of(&settings)?,
-            smtp_file: settings.smtp_file.clone(),
-            solver_is_idle: match settings.solver_priority.as_deref().unwrap_or("idle") {
-                "idle" => true,
-                "normal" => false,
-                other => return Err(bad("solver_priority", other, "idle or normal")),
-            },
-            acme: AcmeSettings::of(&settings)?,
-            ..Config::of(settings)?.into()
-        })
-    }
-}
-
-impl Config {
-    /// The main settings of [`FullConfig::load`].
-    pub fn load(flags: Flags) -> Result<Config, BadSetting> {
-        FullConfig::load(flags).map(|full| full.config)
+        Ok(Config { overridden_stores, ..Config::of(settings)? })
     }
 
     /// How this node takes part in its cluster.
-    pub fn consensus_options(&self) -> Result<consensus::Options, StartError> {
+    pub(crate) fn consensus_options(&self) -> Result<consensus::Options, StartError> {
         let mut random = [0_u8; 8];
         getrandom::fill(&mut random).map_err(|e| StartError::Core(format!("no randomness: {e}")))?;
         let fresh_store_id = u64::from_le_bytes(random) | 1;
@@ -274,7 +214,8 @@ impl Config {
         Ok(options)
     }
 
-    fn of(s: Settings) -> Result<Config, BadSetting> {
+    pub(crate) fn of(s: Settings) -> Result<Config, BadSetting> {
+        let acme = AcmeSettings::of(&s)?;
         let (web, drawings, backups) = (Web::of(&s)?, Drawings::of(&s)?, Backups::of(&s)?);
         let invitation = |text: String| {
             Invitation::parse(&text)
@@ -307,6 +248,12 @@ impl Config {
             "json" => true,
             other => return Err(bad("log_format", other, "text or json")),
         };
+        let solver_is_idle = match s.solver_priority.as_deref().unwrap_or("idle") {
+            "idle" => true,
+            "normal" => false,
+            other => return Err(bad("solver_priority", other, "idle or normal")),
+        };
+
         let config = Config {
             node_id,
             cluster_id: s.cluster_id.unwrap_or_else(|| "millpool".into()),
@@ -317,10 +264,13 @@ impl Config {
             peer_listen,
             metrics_listen: listen(s.metrics_listen, 7402),
             web,
+            acme,
             drawings,
             backups,
+            overridden_stores: Vec::new(),
             webhooks_file: s.webhooks_file,
             webhook_hosts: s.webhook_hosts.unwrap_or_default(),
+            smtp_file: s.smtp_file,
             operator_invitation: s.operator_invitation.map(invitation).transpose()?,
             public_address,
             peer_address,
@@ -330,9 +280,9 @@ impl Config {
             optimise_every_ms: s.optimise_every_ms.unwrap_or(5000),
             optimise_for_ms: s.optimise_for_ms.unwrap_or(5000),
             solver_threads: s.solver_threads.unwrap_or(cores.saturating_sub(1).max(cores.min(2))),
+            solver_is_idle,
             silent_after_s: s.silent_after_s.unwrap_or(60),
             snapshot_every: s.snapshot_every.unwrap_or(consensus::limits::SNAPSHOT_EVERY_ENTRIES),
-            format_max: s.format_max.map_or(Ok(Format::NEWEST), format)?,
             otlp: otlp::Settings::given(s.otlp_endpoint, s.otlp_every_s, s.otlp_ca),
             clock_scale: s.clock_scale.unwrap_or(1),
             clock_epoch_ms: s.clock_epoch_ms.unwrap_or(0),

@@ -25,22 +25,22 @@ const SILENCE_MAX: Duration = Duration::from_secs(60);
 const ACCEPT_PAUSE: Duration = Duration::from_secs(1);
 
 /// Who comes in, by the name of his meter, and his share of the file descriptors that the process may have: one in so many.
-pub struct Share(&'static str, u64);
+pub(crate) struct Share(&'static str, u64);
 
 /// Clients and plants' agents.
-pub const CLIENTS: Share = Share("millpool_connections", 2);
+pub(crate) const CLIENTS: Share = Share("millpool_connections", 2);
 /// Other coordinators.
-pub const PEERS: Share = Share("millpool_peer_connections", 8);
+pub(crate) const PEERS: Share = Share("millpool_peer_connections", 8);
 /// Those who read metrics and health.
-pub const READERS: Share = Share("millpool_http_connections", 32);
+pub(crate) const READERS: Share = Share("millpool_http_connections", 32);
 
 /// Browsers and HTTP clients.
-pub const WEB: Share = Share("millpool_web_connections", 4);
+pub(crate) const WEB: Share = Share("millpool_web_connections", 4);
 /// An ACME authority's validation, and browsers on port 80.
-pub const CHALLENGES: Share = Share("millpool_acme_connections", 32);
+pub(crate) const CHALLENGES: Share = Share("millpool_acme_connections", 32);
 
 /// What comes in, at most its share at once: who comes then waits until somebody leaves.
-pub fn limited(incoming: TcpIncoming, share: Share) -> impl Stream<Item = io::Result<Connection>> {
+pub(crate) fn limited(incoming: TcpIncoming, share: Share) -> impl Stream<Item = io::Result<Connection>> {
     let Share(meter, part) = share;
     let most = getrlimit(Resource::Nofile).current.unwrap_or(UNLIMITED) / part;
     metrics::gauge!("millpool_limit", "of" => meter).set(most as f64);
@@ -74,11 +74,11 @@ fn at_most(
 }
 
 /// What comes in, at most its share at once, as axum takes it.
-pub struct Http(BoxStream<'static, io::Result<Connection>>);
+pub(crate) struct Http(BoxStream<'static, io::Result<Connection>>);
 
 impl Http {
     /// The same as [`limited`].
-    pub fn limited(incoming: TcpIncoming, share: Share) -> Self {
+    pub(crate) fn limited(incoming: TcpIncoming, share: Share) -> Self {
         Self(limited(incoming, share).boxed())
     }
 }
@@ -103,7 +103,7 @@ impl Listener for Http {
 }
 
 /// A connection, with its place.
-pub struct Connection {
+pub(crate) struct Connection {
     stream: TcpStream,
     heard: Instant,
     silence: Pin<Box<Sleep>>,
@@ -115,13 +115,13 @@ pub struct Connection {
 
 impl Connection {
     /// Counts successful writes as activity too: an HTTP/1.1 client sends nothing during a watch or a download.
-    pub fn kept_alive_by_writes(mut self) -> Self {
+    pub(crate) fn kept_alive_by_writes(mut self) -> Self {
         self.writes_count = true;
         self
     }
 
     /// The idle timeout is suspended while anyone holds a strong reference to this: a client sends nothing while it waits for a response.
-    pub fn busy(&self) -> Weak<()> {
+    pub(crate) fn busy(&self) -> Weak<()> {
         Arc::downgrade(&self.busy)
     }
 

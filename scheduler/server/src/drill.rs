@@ -2,7 +2,7 @@
 //!
 //! The mark is a file in the data folder, so it holds under whatever settings the copy is started with.
 
-use crate::config::{Config, Drawings, FullConfig};
+use crate::config::{Config, Drawings};
 use std::io;
 use std::path::PathBuf;
 
@@ -32,13 +32,13 @@ pub(crate) fn mark(config: &Config, is_drill: bool) -> io::Result<()> {
 }
 
 /// The settings without whatever reaches other systems, so that a drill can use a live node's settings file.
-pub(crate) fn muted(mut full: FullConfig) -> FullConfig {
+pub(crate) fn muted(mut config: Config) -> Config {
     tracing::warn!("DRILL COPY: this node sends no webhook, mail or remote command, and takes no backups");
-    full.smtp_file = None;
-    full.config.webhooks_file = None;
-    full.config.drawings = Drawings::Own;
-    full.config.backups = None;
-    full.config.otlp = None;
-    full.config.initial_cluster.clear();
-    full
+    config.smtp_file = None;
+    config.webhooks_file = None;
+    config.drawings = Drawings::Own;
+    config.backups = None;
+    config.otlp = None;
+    config.initial_cluster.clear();
+    config
 }

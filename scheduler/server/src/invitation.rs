@@ -1,11 +1,12 @@
 //! The first operator's invitation. `init` prints its secret, and puts its hash into the nodes' settings.
 
 use crate::api::{self, Core};
+use crate::leadership::takes_writes;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use millpool_alliance::fulfilment::Rules;
 use millpool_alliance::people::{Credential, Person, login};
 use millpool_alliance::registry::{Policy, Role};
-use millpool_alliance::{Command, Feature, PrincipalId, State};
+use millpool_alliance::{Command, PrincipalId, State};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,7 +14,7 @@ const VALID_S: i64 = 7 * 86_400;
 
 /// The setting `operator_invitation`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Invitation {
+pub(crate) struct Invitation {
     login: String,
     credential: Credential,
 }
@@ -39,9 +40,7 @@ impl Invitation {
             core.consensus.with_view(|view| view.state.0.people().values().all(|person| is_other(person)))
         };
         while core.clock.now_s() < self.credential.expires_at && is_needed() {
-            if core.consensus.leadership().is_ready
-                && core.consensus.with_view(|view| view.state.0.has(Feature::People))
-            {
+            if takes_writes(&core) {
                 let person = Person {
                     company: Some(PrincipalId::trusted(api::ALLIANCE)),
                     invitation: Some(self.credential),
@@ -62,8 +61,7 @@ impl Invitation {
 
 /// Turns on the recommended rules, if the alliance lacks them and has no bookings.
 fn preset(state: &State) -> Option<Command> {
-    let is_new =
-        state.has(Feature::Fulfilment) && state.policy().fulfilment.is_none() && state.bookings().is_empty();
+    let is_new = state.policy().fulfilment.is_none() && state.bookings().is_empty();
     let mut rules = Rules::recommended();
     rules.webhook_origins.push("https://open.feishu.cn".into());
     let policy = Policy { fulfilment: Some(Arc::new(rules)), ..state.policy().clone() };

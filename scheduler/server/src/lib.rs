@@ -3,11 +3,11 @@
 //! - [`config`] reads the flags, the environment and the settings file.
 //! - [`init`] writes the settings and certificates of a new cluster.
 //! - [`backups`] takes scheduled backups, and [`recovery`] restores a cluster from one.
-//! - [`metrics`] defines the metrics.
 //!
-//! The private modules connect a node to other systems: TLS and ACME, file stores, email and webhooks.
+//! The private modules connect a node to other systems: TLS and ACME, file stores, metrics, email and webhooks.
 
 mod acme;
+mod backoff;
 pub mod backups;
 mod certificate;
 pub mod config;
@@ -20,8 +20,9 @@ mod files;
 mod health;
 pub mod init;
 mod invitation;
+mod leadership;
 mod mail;
-pub mod metrics;
+mod metrics;
 pub mod recovery;
 mod retry_after;
 pub mod serve;

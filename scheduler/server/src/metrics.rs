@@ -13,10 +13,10 @@ use millpool_alliance::registry::Role;
 use millpool_alliance::retention::{BOOKINGS_OPEN_MAX, BOOKINGS_OVER_MAX};
 use millpool_metrics::Kind::{Counter, Gauge, Histogram};
 use millpool_metrics::otlp::{Collector, Source};
-use millpool_metrics::{Meter, Shown};
+use millpool_metrics::{Metric, Shown};
 
 /// Every meter: name, kind, unit, meaning (with its labels).
-pub const METRICS: &[Meter] = &[
+const METRICS: &[Metric] = &[
     ("millpool_rpc_total", Counter, Unit::Count, "Requests handled, by path and code"),
     (
         "millpool_rpc_seconds",
@@ -293,12 +293,8 @@ pub const METRICS: &[Meter] = &[
     ("millpool_snapshot_bytes", Gauge, Unit::Bytes, "Size of the last snapshot"),
 ];
 
-/// The previous name of [`METRICS`].
-#[doc(hidden)]
-pub use METRICS as METERS;
-
 /// Sets what is cheaper to count when somebody looks than at every change.
-pub fn gauges(core: &Core) {
+pub(crate) fn gauges(core: &Core) {
     let view = core.consensus.state();
     let state = &view.state.0;
     let status = core.consensus.status();
@@ -373,14 +369,14 @@ fn memory_bytes() -> usize {
 }
 
 /// Where meters are sent, if anywhere. Reads the collector's authority's certificate.
-pub fn collector(config: &Config) -> Result<Option<Collector>, BadSetting> {
+pub(crate) fn collector(config: &Config) -> Result<Option<Collector>, BadSetting> {
     let collector = config.otlp.as_ref().map(|otlp| otlp.collector().map_err(|e| BadSetting::otlp(otlp, e)));
     collector.transpose()
 }
 
 /// Begins to count, for the whole process. None the second time: several nodes in one process (tests do so) share the
 /// first one's meters, and the first one's collector.
-pub fn install(config: &Config) -> Result<Option<Shown>, BadSetting> {
+pub(crate) fn install(config: &Config) -> Result<Option<Shown>, BadSetting> {
     let source = || Source {
         service: "millpool-scheduler",
         version: env!("CARGO_PKG_VERSION"),

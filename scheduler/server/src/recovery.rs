@@ -11,8 +11,8 @@ use crate::durable::write_parts;
 use crate::replica::Replica;
 use crate::stores::drawing_store;
 use futures::future::BoxFuture;
+use millpool_alliance::State;
 use millpool_alliance::restoration::{RESTORATION_REASON_LENGTH_MAX, revision_restored};
-use millpool_alliance::{Format, State};
 use millpool_scheduler_service::drawings::referenced;
 use std::fs::File;
 use std::io;
@@ -75,7 +75,7 @@ pub fn salvage<'a>(config: &'a Config, to: &'a Path) -> BoxFuture<'a, Result<Str
             if !Storage::is_in(&config.data_dir) {
                 return Err(StartError::Storage(io::Error::new(io::ErrorKind::NotFound, "it has no log")));
             }
-            let (storage, lacking) = Storage::open_left(&config.data_dir)?;
+            let (storage, lacking) = Storage::open_for_salvage(&config.data_dir)?;
             Ok::<_, StartError>((consensus::salvage(&storage, Replica::default()).await?, lacking))
         };
         let (found, lacking) = read.await.map_err(|source| {
@@ -118,18 +118,8 @@ fn may_be_damage(error: &StartError) -> bool {
 }
 
 /// Makes this node, whose data folder must be empty, the first of a new cluster. Answers with what to tell.
+/// A drill copy sends no webhook, mail or remote command.
 pub fn restore<'a>(
-    config: &'a Config,
-    from: &'a Path,
-    reason: &'a str,
-    now_s: i64,
-) -> BoxFuture<'a, Result<String, Failed>> {
-    restore_as(config, from, reason, now_s, false)
-}
-
-/// The same, as a drill copy if `is_drill` is set: one that sends no webhook, mail or remote command.
-#[doc(hidden)]
-pub fn restore_as<'a>(
     config: &'a Config,
     from: &'a Path,
     reason: &'a str,
@@ -141,13 +131,6 @@ pub fn restore_as<'a>(
         if reason.trim().is_empty() || reason.chars().count() > RESTORATION_REASON_LENGTH_MAX {
             let accepted = format!("1 to {RESTORATION_REASON_LENGTH_MAX} characters, for the record");
             return Err(Failed::Asked(format!("--reason is {reason:?}; accepted: {accepted}")));
-        }
-        if config.format_max < Format::NEWEST {
-            return Err(Failed::Asked(format!(
-                "format_max is {}; accepted: {}, the format of a restored cluster",
-                config.format_max,
-                Format::NEWEST
-            )));
         }
         let addresses = addresses(config)?;
         let bytes = std::fs::read(from).map_err(|source| Failed::File { file: file(), source })?;
@@ -170,7 +153,7 @@ pub fn restore_as<'a>(
         let Replica(state, reads) = taken.state;
         let (bookings, state) = (state.bookings().len(), state.restored(&cluster, now_s, reason.trim()));
         let begins = revision_restored(revision, now_s);
-        let taken = consensus::Taken {
+        let taken = consensus::ExportedState {
             cluster_id: config.cluster_id.clone(),
             revision: begins,
             term: taken.term,
@@ -181,7 +164,7 @@ pub fn restore_as<'a>(
         let place = if is_drill { Drawings::Own } else { config.drawings.clone() };
         let drawings =
             restore_drawings(&Config { drawings: place, ..config.clone() }, from, &taken.state.0).await?;
-        consensus::restore_with(&storage, &options, addresses, &taken, segments).await.map_err(data)?;
+        consensus::restore(&storage, &options, addresses, &taken, segments).await.map_err(data)?;
         // Only now is it certain that the folder was not a live node's.
         crate::drill::mark(config, is_drill).map_err(|error| {
             let folder = config.data_dir.display();

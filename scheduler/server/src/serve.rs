@@ -14,11 +14,11 @@ pub use crate::stores::check::check_stores;
 pub use crate::web::Files;
 pub use bootstrap::form_cluster;
 pub use grpc::{plain_server, serve_public, services};
-pub use resources::{check_all_files, check_files};
-pub use startup::{assemble, options};
+pub use resources::check_files;
+pub use startup::assemble;
 
 use crate::clock::Clock;
-use crate::config::{Config, FullConfig};
+use crate::config::Config;
 use crate::consensus::{self, Storage, Transport};
 use crate::planner::Schedule;
 use crate::{drill, tokens};
@@ -43,62 +43,49 @@ pub struct Environment {
     pub schedule: Schedule,
     /// How long a plant's agent may be disconnected before the plant counts as offline.
     pub silent_after: Duration,
-    /// The newest storage format that this node reads. Its cluster writes no newer one.
+    /// The newest storage format that this node reads. Its cluster writes no newer one. Only a simulated node
+    /// reads less than [`Format::NEWEST`].
     pub reads: Format,
 }
 
-/// The previous name of [`Environment`].
-#[doc(hidden)]
-pub use Environment as Ground;
-
-/// Runs a coordinator without the web app's files, until `shutdown` resolves or the node fails.
-pub fn run(config: Config, shutdown: BoxFuture<'static, ()>) -> BoxFuture<'static, Result<(), Failed>> {
-    run_with(config, &[], shutdown)
-}
-
-/// Like [`run`], with the web app's files.
-pub fn run_with(
+/// Runs a coordinator until `shutdown` resolves or the node fails. `files` are the web app, and `commit` is the one
+/// that the program was built from.
+///
+/// The future is boxed so that it compiles in this crate, and not in the one that awaits it.
+pub fn run(
     config: Config,
     files: Files,
+    commit: &'static str,
     shutdown: BoxFuture<'static, ()>,
 ) -> BoxFuture<'static, Result<(), Failed>> {
-    run_full(config.into(), files, shutdown)
-}
+    let is_drill = drill::is_marked(&config);
+    let config = if is_drill { drill::muted(config) } else { config };
 
-/// Like [`run_with`], with every setting. The future is boxed so that it compiles once, and not in every
-/// crate that awaits it.
-pub fn run_full(
-    full: FullConfig,
-    files: Files,
-    shutdown: BoxFuture<'static, ()>,
-) -> BoxFuture<'static, Result<(), Failed>> {
-    let is_drill = drill::is_marked(&full.config);
-    let full = if is_drill { drill::muted(full) } else { full };
-
-    for setting in &full.overridden_stores {
+    for setting in &config.overridden_stores {
         tracing::warn!(
             "`{setting}` in the settings file is not used, because a flag or the environment names another store"
         );
     }
 
-    Box::pin(run_node(full, files, is_drill, shutdown))
+    Box::pin(run_node(config, files, commit, is_drill, shutdown))
 }
 
 async fn run_node(
-    full: FullConfig,
+    config: Config,
     files: Files,
+    commit: &'static str,
     is_drill: bool,
     shutdown: BoxFuture<'static, ()>,
 ) -> Result<(), Failed> {
-    let config = &full.config;
+    let config = &config;
 
     // Bind the ports and read the files first, so that a wrong setting fails before Raft starts.
     let metrics = crate::metrics::install(config)?;
-    let mut listeners = Listeners::bind(&full, files).await?;
-    let Resources { drawings, tls, backups, webhooks, mailer } = Resources::open(&full)?;
+    let mut listeners = Listeners::bind(config, files).await?;
+    let Resources { drawings, tls, backups, webhooks, mailer } = Resources::open(config)?;
 
     // Start Raft, the planner and the file stores.
-    let core = startup::start_core(&full, tls.as_ref(), is_drill).await?;
+    let core = startup::start_core(config, tls.as_ref(), commit, is_drill).await?;
     let node = core.consensus.clone();
     let checks = core.checks.clone();
     let (mirrors, file_work) = crate::files::start(config, &core, drawings, backups)?;
@@ -108,7 +95,7 @@ async fn run_node(
     tokens::note_first_token(&core, config);
     let acme = listeners.acme.take();
     let recorder = metrics.as_ref().map(|metrics| metrics.prometheus.clone());
-    let servers = listeners.serve(&core, tls.as_ref(), mirrors, full.web, mailer.clone(), recorder);
+    let servers = listeners.serve(&core, tls.as_ref(), mirrors, mailer.clone(), recorder);
     let exporter = metrics.map(|metrics| jobs::export_metrics(metrics, core.clone()));
 
     // Start the background work. A new cluster also needs its members and its first operator.

@@ -186,7 +186,7 @@ impl NodeTls {
             renewed.send_replace(base.clone().identity(identity));
             Ok(())
         }));
-        Transport::renewable_tls(client)
+        Transport::tls(client)
     }
 }
 

@@ -3,6 +3,7 @@
 use crate::api::{self, Core};
 use crate::config::Config;
 use crate::durable;
+use crate::leadership::takes_writes;
 use millpool_alliance::command::Command;
 use millpool_alliance::registry::{Principal, Role};
 use millpool_alliance::{PrincipalId, State};
@@ -19,19 +20,19 @@ const TOKEN_LENGTH_MIN: usize = 32;
 const TOKEN_ENDING_S: i64 = 14 * 86_400;
 
 /// Until when an operator has access, seconds since the Unix epoch; 0 where none has been given any.
-pub fn operators_until(state: &State) -> i64 {
+pub(crate) fn operators_until(state: &State) -> i64 {
     let operators = state.principals().values().filter(|p| p.role == Role::Operator && !p.revoked);
     operators.map(|operator| operator.expires_at).max().unwrap_or_default()
 }
 
 /// How many tokens of a role are in force, and end soon.
-pub fn tokens_ending(state: &State, role: Role, now: i64) -> usize {
+pub(crate) fn tokens_ending(state: &State, role: Role, now: i64) -> usize {
     let ends_soon = |p: &&Arc<Principal>| (now + 1..=now + TOKEN_ENDING_S).contains(&p.expires_at);
     state.principals().values().filter(|p| p.role == role && !p.revoked).filter(ends_soon).count()
 }
 
 /// Notes the first operator's token, so that its bearer is told to wait while the cluster forms.
-pub fn note_first_token(core: &Core, config: &Config) {
+pub(crate) fn note_first_token(core: &Core, config: &Config) {
     if let Some(Ok(token)) = config.operator_token_file.as_deref().map(operator_token) {
         core.first_token.get_or_init(|| api::token_hash(&token));
     }
@@ -39,16 +40,14 @@ pub fn note_first_token(core: &Core, config: &Config) {
 
 /// While no operator has access, the token in the configured file makes its bearer one. The file is read again and again:
 /// whoever puts it right need not restart the node.
-pub async fn first_operator(core: Core, config: Config) {
+pub(crate) async fn first_operator(core: Core, config: Config) {
     let Some(file) = config.operator_token_file else { return };
 
     let mut told = String::new();
     loop {
         tokio::time::sleep(LOOK_AGAIN).await;
         let now = core.clock.now_s();
-        if !core.consensus.leadership().is_ready
-            || core.consensus.with_view(|view| operators_until(&view.state.0) > now)
-        {
+        if !takes_writes(&core) || core.consensus.with_view(|view| operators_until(&view.state.0) > now) {
             continue;
         }
         match let_in(&core, &file, config.single).await {
@@ -84,15 +83,14 @@ async fn let_in(core: &Core, file: &Path, may_make: bool) -> Result<(), String> 
 /// good by the id, which is made of the token and stays when the operator is given another one.
 fn operator_by(token: &str, state: &State, now: i64) -> Option<Principal> {
     let token_sha256 = api::token_hash(token);
-    let [a, b, c, d, ..] = token_sha256;
-    let id = PrincipalId::trusted(&format!("operator-{a:02x}{b:02x}{c:02x}{d:02x}"));
+    let id = PrincipalId::trusted(&format!("operator-{}", hex::encode(&token_sha256[..4])));
     let is_new = state.principals().get(&(Role::Operator, id.clone())).is_none();
     let expires_at = now + 10 * 366 * 86_400;
     is_new.then_some(Principal { id, role: Role::Operator, token_sha256, expires_at, revoked: false })
 }
 
 /// The token in a file.
-pub fn operator_token(file: &Path) -> io::Result<String> {
+pub(crate) fn operator_token(file: &Path) -> io::Result<String> {
     let token = millpool_files::text(file)?.trim().to_owned();
     match token.len() {
         TOKEN_LENGTH_MIN.. => Ok(token),
@@ -104,10 +102,10 @@ pub fn operator_token(file: &Path) -> io::Result<String> {
 }
 
 /// 256 random bits, as text.
-pub fn random_token() -> io::Result<String> {
+pub(crate) fn random_token() -> io::Result<String> {
     let mut random = [0_u8; 32];
     getrandom::fill(&mut random).map_err(io::Error::other)?;
-    Ok(random.iter().map(|byte| format!("{byte:02x}")).collect())
+    Ok(hex::encode(random))
 }
 
 /// A new token, in a file that only this user reads. It is there whole, or not at all.

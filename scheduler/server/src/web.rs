@@ -10,7 +10,7 @@ use crate::{connections, health};
 use axum::routing::get;
 use futures::StreamExt as _;
 use futures::future::BoxFuture;
-use millpool_scheduler_http::{self as http, Accepted, Assets, OidcSettings, Options, Settings};
+use millpool_scheduler_http::{self as http, Accepted, Assets, OidcSettings, Settings};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -26,7 +26,6 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 /// A web listener whose files have been read.
 pub(crate) struct Prepared {
     settings: Settings,
-    url: Option<String>,
     tls: Option<(Arc<rustls::ServerConfig>, Arc<Renewable>)>,
 }
 
@@ -45,6 +44,7 @@ impl Prepared {
                 client_id: oidc.client_id.clone(),
                 client_secret: client_secret.transpose()?,
                 web_url: web.url.clone().unwrap_or_default(),
+                options: oidc.options.clone(),
             })
         });
         let settings = Settings {
@@ -52,8 +52,11 @@ impl Prepared {
             session_lifetime: Duration::from_secs(web.session_hours * 3600),
             oidc: oidc.transpose()?,
             assets: web.root.clone().map_or(Assets::Embedded(files), Assets::Folder),
+            trusted_proxies: web.trusted_proxies.clone(),
+            web_url: web.url.clone(),
+            is_demo: web.is_demo,
         };
-        Ok(Prepared { settings, url: web.url.clone(), tls: tls.transpose()? })
+        Ok(Prepared { settings, tls: tls.transpose()? })
     }
 
     /// Prefers the certificate from an ACME authority to that of the files.
@@ -73,7 +76,6 @@ impl Prepared {
         self,
         core: Core,
         services: Routes,
-        options: Options,
         mailer: Option<Mailer>,
         incoming: TcpIncoming,
         stop: watch::Receiver<bool>,
@@ -89,15 +91,14 @@ impl Prepared {
         });
         let health = get(health::brief).with_state(core.clone());
         let resets = mailer
-            .zip(self.url)
+            .zip(self.settings.web_url.clone())
             .map(|(mailer, url)| Arc::new(Resets { mailer, url }) as Arc<dyn http::ResetMailer>);
-        let router =
-            http::router_with_mailer(core, services, self.settings, options, resets).route("/health", health);
+        let router = http::router(core, services, self.settings, resets).route("/health", health);
         let (tls, own) = self.tls.unzip();
         if let Some(own) = own {
             tokio::spawn(own.reload_on_change(|_| Ok(())));
         }
-        http::serve_accepted(router, incoming.boxed(), tls, stop).await;
+        http::serve(router, incoming.boxed(), tls, stop).await;
     }
 }
 

@@ -2,9 +2,9 @@
 
 use super::exit_code::{self, fail, report};
 use clap::CommandFactory as _;
-use millpool_scheduler::clock::Clock;
-use millpool_scheduler::config::{Act, Config, Flags, FullConfig, exit};
-use millpool_scheduler::{backups, recovery, serve};
+use millpool_scheduler_server::config::{Act, Config, Flags, exit};
+use millpool_scheduler_server::{backups, recovery, serve};
+use millpool_scheduler_store::clock::Clock;
 use std::io::{self, Write as _};
 use std::process::ExitCode;
 
@@ -16,21 +16,21 @@ pub(crate) fn completions(shell: clap_complete::Shell) -> anyhow::Result<String>
 }
 
 /// Prints the settings, and reads every file that they name.
-pub(crate) fn check_config(full: &FullConfig) -> ExitCode {
+pub(crate) fn check_config(config: &Config) -> ExitCode {
     // A closed pipe, as with `| head`, is not an error.
-    let _ = writeln!(io::stdout(), "{:#?}\n{:#?}", full.config, full.web);
+    let _ = writeln!(io::stdout(), "{config:#?}");
 
-    match serve::check_all_files(full) {
+    match serve::check_files(config) {
         Ok(()) => ExitCode::from(exit::OK),
         Err(failed) => fail(exit_code::of_node(&failed), failed),
     }
 }
 
 /// Runs `restore`, `salvage` or `fetch-backup`, and prints its report.
-pub(crate) async fn recover(act: &Act, config: &Config, is_drill: bool) -> ExitCode {
+pub(crate) async fn recover(act: &Act, config: &Config) -> ExitCode {
     let outcome = match act {
-        Act::Restore { backup, reason } => {
-            recovery::restore_as(config, backup, reason, Clock::wall().now_s(), is_drill).await
+        Act::Restore { backup, reason, drill } => {
+            recovery::restore(config, backup, reason, Clock::wall().now_s(), *drill).await
         }
         Act::Salvage { backup } => recovery::salvage(config, backup).await,
         Act::FetchBackup { backup, name } => {

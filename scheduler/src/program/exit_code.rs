@@ -1,9 +1,9 @@
 //! The exit code of each failure. A service manager uses it to decide whether a restart can help.
 
-use millpool_scheduler::config::exit;
-use millpool_scheduler::consensus::{StartError, StopReason};
-use millpool_scheduler::recovery;
-use millpool_scheduler::serve::Failed;
+use millpool_scheduler_consensus::{StartError, StopReason};
+use millpool_scheduler_server::config::exit;
+use millpool_scheduler_server::recovery;
+use millpool_scheduler_server::serve::Failed;
 use std::fmt::Display;
 use std::io::{self, Write as _};
 use std::process::ExitCode;

@@ -1,6 +1,6 @@
 //! The coordinator's log, as text or JSON on standard error.
 
-use millpool_scheduler::config::Config;
+use millpool_scheduler_server::config::Config;
 use std::io::{self, IsTerminal as _};
 use tracing_subscriber::EnvFilter;
 use tracing_subscriber::filter::ParseError;
@@ -24,40 +24,11 @@ pub(crate) fn start(config: &Config) -> anyhow::Result<()> {
 }
 
 fn parse_filter(setting: &str) -> Result<EnvFilter, ParseError> {
-    let filter = EnvFilter::try_new(by_crate(setting))?;
+    let filter = EnvFilter::try_new(setting)?;
     if setting.contains("highs") {
         return Ok(filter);
     }
 
     // HiGHS warns whenever it stops at a limit, which is expected. The optimiser logs real failures itself.
     Ok(filter.add_directive("highs=error".parse()?))
-}
-
-/// Replaces modules of `millpool_scheduler` with their paths in the nested crates, which log records carry.
-fn by_crate(filter: &str) -> String {
-    let moved = [
-        ("consensus", "consensus"),
-        ("planner", "planner"),
-        ("upgrade", "planner::upgrade"),
-        ("api", "service::api"),
-        ("meters", "server::metrics"),
-        ("recovery", "server::recovery"),
-        ("serve", "server::serve"),
-        ("tokens", "server::tokens"),
-    ];
-
-    moved.iter().fold(filter.to_owned(), |filter, (module, path)| {
-        filter.replace(&format!("millpool_scheduler::{module}"), &format!("millpool_scheduler_{path}"))
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_log_filter_may_name_modules_as_the_library_exports_them() {
-        let filter = by_crate("warn,millpool_scheduler=info,millpool_scheduler::planner::live=debug");
-        assert_eq!(filter, "warn,millpool_scheduler=info,millpool_scheduler_planner::live=debug");
-    }
 }

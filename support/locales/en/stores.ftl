@@ -19,7 +19,6 @@ drawings-usable = The store for drawings works
 drawings-on-nodes = Drawings are on at least two nodes
 drawings-unusable = The store for drawings cannot be used: { $cause }
 drawings-single = { COUNT($count) } drawings are on this node only
-drawings-not-mirrored = Each drawing is kept only on the node that received it
 drawings-lost = { COUNT($count) } drawings that orders refer to are on no running node
 files-not-copied = This node cannot copy the other nodes' files: { $cause }
 backups-off = Scheduled backups are off
@@ -34,7 +33,6 @@ backup-on-server = { $what }, on this server's disk. Copy backups elsewhere, or 
 remedy-store-folder = Check the folder's owner, mount and free space. Under systemd, a folder outside the data folder needs ReadWritePaths
 remedy-store-bucket = Check s3_endpoint, s3_region, s3_addressing and the key's permissions
 remedy-copies = Start or replace the nodes that are down, free disk space, and give all nodes the same “{ $setting }” setting. Copying then resumes by itself
-remedy-finish-upgrade = Upgrade every node and remove format_max. Drawings are then copied to all nodes
 remedy-drawings-lost = Start the nodes that are down, or copy the folders in a backup's FILE.drawings to DATA_DIR/drawings on one node
 remedy-backups-off = Set backups = "nodes", or a bucket, on every node, and restart them one at a time
 remedy-backup-failed = Check the store for backups, its space and its credentials. The leader tries again every minute

@@ -19,7 +19,6 @@ drawings-usable = 图纸存储正常
 drawings-on-nodes = 每份图纸至少保存在两个节点上
 drawings-unusable = 图纸存储不可用：{ $cause }
 drawings-single = 有 { COUNT($count) } 份图纸只保存在本节点上
-drawings-not-mirrored = 每份图纸只保存在接收它的节点上
 drawings-lost = 订单引用的图纸中，有 { COUNT($count) } 份在运行中的节点上都找不到
 files-not-copied = 本节点无法复制其他节点的文件：{ $cause }
 backups-off = 未开启定时备份
@@ -34,7 +33,6 @@ backup-on-server = { $what }。备份只保存在本服务器的磁盘上，请�
 remedy-store-folder = 请检查文件夹的属主、挂载情况和剩余空间。使用 systemd 时，数据目录以外的文件夹须加入 ReadWritePaths
 remedy-store-bucket = 请检查 s3_endpoint、s3_region、s3_addressing 以及密钥的权限
 remedy-copies = 请启动或更换已停止的节点，清理磁盘空间，并确保各节点的 { $setting } 设置一致，之后会自动继续复制
-remedy-finish-upgrade = 请升级全部节点并删除 format_max 设置，之后图纸会自动复制到各节点
 remedy-drawings-lost = 请启动已停止的节点，或把备份的 FILE.drawings 中的文件夹复制到任一节点的 DATA_DIR/drawings
 remedy-backups-off = 请在每个节点上设置 backups = "nodes"（或对象存储地址），然后逐个重启节点
 remedy-backup-failed = 请检查备份存储的状态、剩余空间和访问密钥。主节点每分钟会自动重试

@@ -4,21 +4,23 @@ use crate::folder;
 use crate::plant::{ARRIVAL_MS, item};
 use bytes::Bytes;
 use jiff::tz::TimeZone;
-use millpool_node_agent::adapter::manual_report::Named;
-use millpool_node_agent::adapter::{Shop, manual};
-use millpool_node_agent::agent::Ears;
-use millpool_node_agent::clock::Clock;
-use millpool_node_agent::console::when::{self, Direction};
-use millpool_node_agent::console::{Answer, Question, SOCKET, serve, show};
-use millpool_node_agent::dispatch::Dispatch;
-use millpool_node_agent::environment::Environment;
-use millpool_node_agent::health::Health;
-use millpool_node_agent::outbox::{self, Checkpoint, Entry, Outbox, OutboxError};
-use millpool_node_agent::remote::consent::Rule;
-use millpool_node_agent::remote::program::{Program, Sha256};
-use millpool_node_agent::remote::quarantine::{Part, Quarantine, Supply, Waiting};
-use millpool_node_agent::remote::{self, Line};
-use millpool_node_agent::samples::Samples;
+use millpool_agent_core::clock::Clock;
+use millpool_agent_core::context::AdapterContext;
+use millpool_agent_core::dispatch::Dispatch;
+use millpool_agent_core::environment::Environment;
+use millpool_agent_core::health::Health;
+use millpool_agent_core::manual;
+use millpool_agent_core::manual_report::Named;
+use millpool_agent_core::outbox::{self, Checkpoint, Entry, Outbox, OutboxError};
+use millpool_agent_core::program::{Program, Sha256};
+use millpool_agent_core::samples::Samples;
+use millpool_agent_core::when::{self, Direction};
+use millpool_agent_remote::consent::Rule;
+use millpool_agent_remote::quarantine::{Part, Quarantine, Supply, Waiting};
+use millpool_agent_remote::{self as remote, Line};
+use millpool_agent_runtime::agent::ReportRouter;
+use millpool_agent_runtime::console::{Answer, Question, SOCKET, serve, show};
+use millpool_messages::Message;
 use millpool_proto::v1::DispatchList;
 use serde_json::json;
 use std::cell::Cell;
@@ -109,7 +111,7 @@ fn shown(answer: &Answer) {
 /// OPC UA machine only, for which a key would have to be made with every input.
 async fn start(dir: &Path, remembered: Bytes, stop: &CancellationToken) -> JoinSet<Result<(), OutboxError>> {
     let (environment, clock) = (crate::plant::environment(), Clock::default().read_by(|| NOW_MS.get()));
-    let (health, ears) = (Health::new("p", "agent"), Ears::default());
+    let (health, ears) = (Health::new("p", "agent"), ReportRouter::default());
     health.machine(MACHINE, |report| report.adapter = "manual");
     let outbox = remembering(dir, remembered, &environment).await;
     let dispatch = Dispatch::open(dir, "p", &environment).expect("an empty folder");
@@ -131,7 +133,7 @@ async fn start(dir: &Path, remembered: Bytes, stop: &CancellationToken) -> JoinS
     }
 
     let mut tasks = JoinSet::new();
-    let (shop, ways) = Shop::open(clock, outbox.clone(), dispatch.watch(), health.clone());
+    let (shop, ways) = AdapterContext::open(clock, outbox.clone(), dispatch.watch(), health.clone());
     ears.add(&[MACHINE], &ways.words);
     let by_hand = manual::Options { progress_s: 900, power: None };
     tasks.spawn(manual::run(MACHINE.to_owned(), by_hand, shop, stop.clone()));
@@ -145,12 +147,12 @@ async fn start(dir: &Path, remembered: Bytes, stop: &CancellationToken) -> JoinS
         outbox: outbox.clone(),
         kept: dispatch.watch(),
         line: watch::channel(Line::default()).1,
-        hands: [(MACHINE.to_owned(), remote::run::Hand { bids: bids.clone(), rule })].into(),
+        hands: [(MACHINE.to_owned(), remote::run::MachineHandle { bids: bids.clone(), rule })].into(),
         ways: [(MACHINE.to_owned(), bids)].into(),
         quarantine: quarantine.clone(),
         supply: watch::channel(None).1,
         health: health.clone(),
-        ground: environment,
+        environment,
     };
     tasks.spawn(remote::run::run(options, told, stop.clone()));
     let (kept, outbox, samples) = (dispatch.watch(), outbox.status(), Samples::default());
@@ -176,7 +178,7 @@ pub(crate) fn program(name: &str) -> Program {
 }
 
 /// Puts [`program`] into quarantine.
-pub(crate) async fn put(quarantine: &Quarantine, name: &str) -> Result<String, String> {
+pub(crate) async fn put(quarantine: &Quarantine, name: &str) -> Result<Message, Message> {
     struct Whole;
     impl Supply for Whole {
         fn part(&self, _: u64, _: Sha256, _: u64) -> Part<'_> {

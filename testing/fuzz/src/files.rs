@@ -2,18 +2,20 @@
 
 use crate::console::{MACHINE, program, put};
 use crate::{Parts, folder, machine, opcua, plant, put_bytes, seal};
-use flate2::{Compression, read::GzEncoder};
+use millpool_agent_core::context::Watched;
+use millpool_agent_core::history::Rules;
+use millpool_agent_core::manual;
+use millpool_agent_mqtt as sparkplug;
+use millpool_agent_mtconnect as mtconnect;
+use millpool_agent_mtconnect::replay::{self, Replay};
+use millpool_agent_remote::quarantine::Quarantine;
+use millpool_agent_runtime::console::show;
+use millpool_agent_simulator as simulated;
 use millpool_cli::connection::{ConnectionArgs, Environment};
-use millpool_node_agent::adapter::history::Rules;
-use millpool_node_agent::adapter::shop::Watched;
-use millpool_node_agent::adapter::{self, manual, mtconnect, simulated, sparkplug};
-use millpool_node_agent::console::show;
-use millpool_node_agent::remote::quarantine::Quarantine;
-use millpool_node_agent::replay::{self, Replay};
-use millpool_scheduler::consensus::disk::Storage;
+use millpool_messages::Message;
+use millpool_scheduler_consensus::disk::Storage;
 use prost::Message as _;
 use std::collections::BTreeMap;
-use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
 /// What reads a file, and files as they are meant.
@@ -95,7 +97,7 @@ async fn in_use(dir: &Path) -> (Quarantine, [PathBuf; 2]) {
     (quarantine, names.map(|name| dir.join("quarantine").join(MACHINE).join(name)))
 }
 
-async fn release(quarantine: &Quarantine, name: &str, to: &Path) -> Result<String, String> {
+async fn release(quarantine: &Quarantine, name: &str, to: &Path) -> Result<Message, Message> {
     let leaving = quarantine.begin_release(MACHINE, &program(name))?;
     quarantine.release(leaving, to, vec![MACHINE.to_owned()], || None).await
 }
@@ -107,7 +109,7 @@ fn memory(input: &[u8]) {
     }
     stays(input, |memory| manual::Watch::new(&manual::Options { progress_s: 900, power: None }, memory));
     stays(input, |memory| mtconnect::watch::Watch::new(machine::options(), memory));
-    stays(input, |memory| adapter::opcua::watch::Watch::new(Rules::default(), memory));
+    stays(input, |memory| millpool_agent_opcua::watch::Watch::new(Rules::default(), memory));
     stays(input, |memory| sparkplug::watch::Watch::new(Rules::default(), &BTreeMap::new(), memory));
     drop(simulated::Memory::decode(input));
 }
@@ -121,18 +123,15 @@ fn recording(input: &[u8]) {
     for start_at_ms in [None, Some(plant::ARRIVAL_MS)] {
         drop(Replay::new(
             machine::DEVICES,
-            input,
+            &String::from_utf8_lossy(input),
             replay::Options { start_at_ms, ..replay::Options::new("Mill") },
         ));
     }
 }
 
-/// As it is, and packed.
 fn recordings() -> Vec<Vec<u8>> {
     let lines = b"2020-01-01T00:00:01.5Z|exec|ACTIVE|count|4\n2020-01-01T00:00:30Z|system|FAULT|70|||FEED\n";
-    let mut packed = Vec::new();
-    GzEncoder::new(lines.as_slice(), Compression::best()).read_to_end(&mut packed).expect("bytes in memory");
-    vec![lines.to_vec(), packed]
+    vec![lines.to_vec()]
 }
 
 /// The mark beside an empty log, with a checksum that fits or as it is: the node starts, unless the mark can be read and

@@ -4,7 +4,7 @@
 //! counted. It is also read as JSON, whose lists are counted after a streaming translation.
 
 use millpool_proto::{path, v1};
-use millpool_scheduler::api::{OPERATIONS, SCHEMA, check_lists};
+use millpool_scheduler_service::api::{OPERATIONS, SCHEMA, check_lists};
 use prost::Message as _;
 use prost_reflect::DynamicMessage;
 use tonic::Code;

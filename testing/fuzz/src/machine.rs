@@ -3,18 +3,18 @@
 use crate::plant::{ARRIVAL_MS, CONFIG};
 use crate::{Parts, put_bytes};
 use bytes::Bytes;
-use millpool_node_agent::adapter::mtconnect::document::{self, Document};
-use millpool_node_agent::adapter::mtconnect::multipart::Multipart;
-use millpool_node_agent::adapter::mtconnect::watch::Watch;
-use millpool_node_agent::adapter::mtconnect::{Options, signals};
-use millpool_node_agent::adapter::opcua::jobs::{self, Order};
-use millpool_node_agent::adapter::shop::Watched;
-use millpool_node_agent::adapter::sparkplug::host::{Node, Place, Topic, What as Said};
-use millpool_node_agent::adapter::sparkplug::payload::{Content, Metric, Payload, UINT64};
-use millpool_node_agent::adapter::sparkplug::watch::Watch as SparkplugWatch;
-use millpool_node_agent::adapter::{Happened, Time};
-use millpool_node_agent::agent::Adapter;
-use millpool_node_agent::config::{File, Overrides, resolve};
+use millpool_agent_core::context::Watched;
+use millpool_agent_core::event::{MachineEvent, Time};
+use millpool_agent_mqtt::host::{Node, Place, Topic, What as Said};
+use millpool_agent_mqtt::payload::{Content, Metric, Payload, UINT64};
+use millpool_agent_mqtt::watch::Watch as SparkplugWatch;
+use millpool_agent_mtconnect::document::{self, Document};
+use millpool_agent_mtconnect::multipart::Multipart;
+use millpool_agent_mtconnect::watch::Watch;
+use millpool_agent_mtconnect::{Options, signals};
+use millpool_agent_opcua::jobs::{self, Order};
+use millpool_agent_runtime::config::{File, Overrides, resolve};
+use millpool_agent_runtime::protocols::Adapter;
 use millpool_proto::v1::agent_event::What;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -167,7 +167,7 @@ pub fn sparkplug(input: &[u8]) {
     let config = resolve(toml::from_str(CONFIG).expect("a configuration"), &Overrides::default());
     let machines = config.expect("one that can be used").agents.into_iter().flat_map(|agent| agent.machines);
     let read = machines.filter_map(|machine| match machine.adapter {
-        Adapter::Sparkplug(options) => Some(options.machine),
+        Adapter::Mqtt(options) => Some(options.machine),
         _ => None,
     });
     let options = read.into_iter().next().expect("a machine that is read by Sparkplug");
@@ -185,14 +185,14 @@ pub fn sparkplug(input: &[u8]) {
             continue;
         };
         for news in node.take(&topic, &payload) {
-            let happened: Vec<Happened> = match news.what {
+            let happened: Vec<MachineEvent> = match news.what {
                 Said::Born(seen) => {
                     born = true;
                     watch.born(seen, now_ms, Some("fuzz"), Time::Source)
                 }
                 Said::Said(seen) => {
                     assert!(born, "data of what was not born");
-                    watch.tell(seen, now_ms)
+                    watch.record(seen, now_ms)
                 }
                 Said::Died(_) | Said::Lacks(_) => {
                     born = false;
@@ -210,7 +210,7 @@ pub fn sparkplug(input: &[u8]) {
 }
 
 /// When the last state was told: none before the one before it, or later than now.
-pub(crate) fn in_order(happened: &[Happened], mut told_ms: i64, now_ms: i64) -> i64 {
+pub(crate) fn in_order(happened: &[MachineEvent], mut told_ms: i64, now_ms: i64) -> i64 {
     for state in happened.iter().filter(|happened| matches!(happened.what, What::StateChanged(_))) {
         assert!((told_ms..=now_ms).contains(&state.at_ms), "{state:?} after {told_ms}, at {now_ms}");
         told_ms = state.at_ms;

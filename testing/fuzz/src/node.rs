@@ -5,15 +5,15 @@ use crate::sample::{START_S, sample};
 use bytes::{Buf as _, BufMut as _, Bytes};
 use futures::Stream;
 use millpool_alliance::{Format, invariants};
-use millpool_scheduler::api::{Access, Core};
-use millpool_scheduler::clock::Clock;
-use millpool_scheduler::consensus::disk::memory::MemoryDisk;
-use millpool_scheduler::consensus::{
-    self, Addresses, Handle, Offload, Options, Taken, Transport, seed_this_thread,
+use millpool_scheduler_consensus::disk::memory::MemoryDisk;
+use millpool_scheduler_consensus::{
+    self as consensus, Addresses, ExportedState, Handle, Offload, Options, Transport, seed_this_thread,
 };
-use millpool_scheduler::planner::Schedule;
-use millpool_scheduler::replica::Replica;
-use millpool_scheduler::serve::{self, Environment};
+use millpool_scheduler_planner::Schedule;
+use millpool_scheduler_server::serve::{self, Environment};
+use millpool_scheduler_service::api::{Access, Core};
+use millpool_scheduler_store::clock::Clock;
+use millpool_scheduler_store::replica::Replica;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
@@ -61,7 +61,7 @@ pub(crate) fn live(life: impl Future<Output = Handle<Replica>>) {
 pub(crate) async fn leader() -> Core {
     let disk = MemoryDisk::new();
     let state = sample().state.clone();
-    let taken = Taken {
+    let taken = ExportedState {
         cluster_id: "fuzz".to_owned(),
         revision: state.revision(),
         term: 1,
@@ -70,7 +70,9 @@ pub(crate) async fn leader() -> Core {
     let addresses = Addresses { peers: "fuzz:7401".to_owned(), public: "fuzz:7400".to_owned() };
     let options = Options { format_max: Format::NEWEST.number(), ..Options::new("fuzz", 1, 7) };
     let storage = disk.storage(Offload::Inline);
-    consensus::restore(&storage, &options, addresses, &taken).await.expect("an empty disk takes a state");
+    consensus::restore(&storage, &options, addresses, &taken, Vec::new())
+        .await
+        .expect("an empty disk takes a state");
     // Whoever is added as a node is not there.
     static CLOSED: LazyLock<u16> = LazyLock::new(|| millpool_demo::ports::free_ports(1).expect("a port")[0]);
     let nowhere = |_| Ok(Endpoint::from_shared(format!("http://127.0.0.1:{}", *CLOSED))?.connect_lazy());

@@ -3,19 +3,19 @@
 use crate::machine::{in_order, jobs, remembers};
 use crate::plant::ARRIVAL_MS;
 use crate::{Parts, put_bytes};
-use millpool_node_agent::adapter::Time;
-use millpool_node_agent::adapter::history::Rules;
-use millpool_node_agent::adapter::opcua::discover::{Capability, Variable};
-use millpool_node_agent::adapter::opcua::jobs::JOB_CONTROL;
-use millpool_node_agent::adapter::opcua::opcua_types::type_loader::ByteStringBody;
-use millpool_node_agent::adapter::opcua::opcua_types::{
+use millpool_agent_core::context::Watched as _;
+use millpool_agent_core::event::Time;
+use millpool_agent_core::history::Rules;
+use millpool_agent_opcua::discover::{Capability, Variable};
+use millpool_agent_opcua::jobs::JOB_CONTROL;
+use millpool_agent_opcua::opcua_types::type_loader::ByteStringBody;
+use millpool_agent_opcua::opcua_types::{
     BinaryDecodable as _, BinaryEncodable as _, ByteString, ContextOwned, DataChangeNotification, DataValue,
     DateTime, ExtensionObject, MonitoredItemNotification, NodeId, Variant, VariantScalarTypeId,
 };
-use millpool_node_agent::adapter::opcua::seen;
-use millpool_node_agent::adapter::opcua::signals::{Facet, MACHINE_TOOL, MACHINERY, Signal};
-use millpool_node_agent::adapter::opcua::watch::Watch;
-use millpool_node_agent::adapter::shop::Watched as _;
+use millpool_agent_opcua::seen;
+use millpool_agent_opcua::signals::{Facet, MACHINE_TOOL, MACHINERY, Signal};
+use millpool_agent_opcua::watch::Watch;
 use millpool_proto::v1::DispatchItem;
 use std::collections::BTreeMap;
 
@@ -48,7 +48,7 @@ pub(crate) fn watched(input: &[u8]) -> Watch {
         let values = told.monitored_items.into_iter().flatten();
         let values = values.map(|item| seen(item.client_handle as usize, item.value, &namespaces)).collect();
         let happened = if watch.history().begun() {
-            watch.tell(values, now_ms)
+            watch.record(values, now_ms)
         } else {
             watch.gather(values);
             watch.settle(now_ms, "")

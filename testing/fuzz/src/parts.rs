@@ -6,7 +6,10 @@ use std::io::Read as _;
 
 /// Any estimate is finite, has an ordered range, and says why if it is incomplete.
 pub(crate) fn program(bytes: &[u8]) {
-    let Ok(estimate) = nc::estimate(&File::new("O1", bytes.into()), &[], None, &mut |_| {}) else { return };
+    let Ok(estimate) = nc::estimate(&File::new("O1", bytes.into()), &[], Default::default(), &mut |_| {})
+    else {
+        return;
+    };
     assert!(
         [0.0, estimate.cycle_low_s, estimate.cycle_s, estimate.cycle_high_s, f64::MAX].is_sorted(),
         "{estimate:?}"

@@ -6,12 +6,12 @@ use clap::Parser as _;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use millpool_alliance::Command;
-use millpool_cli::written::{self, Clock, Stretch, When};
-use millpool_cli::{json, order};
+use millpool_cli::json;
 use millpool_proto::v1;
-use millpool_scheduler::config::{Config, Flags};
-use millpool_scheduler::wire::registry;
+use millpool_scheduler_server::config::{Config, Flags};
+use millpool_scheduler_store::wire::registry;
 use millpool_solver::{self as solver, Options, Plan, SolveError};
+use millpool_tables::values::{self, Clock, Stretch, When};
 use std::time::Duration;
 
 fn clock() -> Clock {
@@ -23,19 +23,19 @@ fn clock() -> Clock {
 pub fn written(input: &[u8]) {
     let Ok(text) = std::str::from_utf8(input) else { return };
     let clock = clock();
-    drop(written::duration_s(text));
-    drop(written::mass_g(text));
-    drop(written::tolerance_um(text));
-    drop(written::size(text));
-    drop(written::workpiece(text));
-    drop(written::money_fen(text));
-    drop(written::month(text));
-    drop(written::percent_bp(text));
-    drop(written::class(text));
-    drop(written::role(text));
-    drop(written::shift(text));
-    drop(order::operation(text));
-    drop(millpool_cli::commands::read_own_step(text));
+    drop(values::duration_s(text));
+    drop(values::mass_g(text));
+    drop(values::tolerance_um(text));
+    drop(values::size(text));
+    drop(values::workpiece(text));
+    drop(values::money_fen(text));
+    drop(values::month(text));
+    drop(values::percent_bp(text));
+    drop(values::class(text));
+    drop(values::role(text));
+    drop(values::shift(text));
+    drop(millpool_cli::read_operation(text));
+    drop(millpool_cli::read_own_step(text));
     drop(When::read(text).map(|when| when.resolve_s(&clock)));
     drop(Stretch::read(text).map(|stretch| stretch.resolve_after_s(clock.now_s(), &clock)));
 }

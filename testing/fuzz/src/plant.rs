@@ -3,14 +3,14 @@
 use crate::{Parts, folder, put_bytes, seal};
 use bytes::Bytes;
 use futures::FutureExt as _;
-use millpool_node_agent::config::{File, Overrides, resolve};
-use millpool_node_agent::dispatch::Dispatch;
-use millpool_node_agent::environment::Environment;
-use millpool_node_agent::outbox::log::Log;
-use millpool_node_agent::outbox::record::{Checkpoint, Entry};
-use millpool_node_agent::remote::{Act, Asked};
-use millpool_node_agent::samples::run::{self, Run};
-use millpool_node_agent::samples::{Quality, Signal, Unit, Value};
+use millpool_agent_core::dispatch::Dispatch;
+use millpool_agent_core::environment::Environment;
+use millpool_agent_core::outbox::log::Log;
+use millpool_agent_core::outbox::record::{Checkpoint, Entry};
+use millpool_agent_core::samples::run::{self, Run};
+use millpool_agent_core::samples::{Quality, Signal, Unit, Value};
+use millpool_agent_remote::{Action, CommandRequest};
+use millpool_agent_runtime::config::{File, Overrides, resolve};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{
     AgentEvent, DispatchItem, DispatchList, MachineState, RemoteAsked, RemoteCommand, RemoteSession,
@@ -34,10 +34,10 @@ pub(crate) fn environment() -> Environment {
 pub fn remote(input: &[u8]) {
     let Ok(asked) = RemoteAsked::decode(input) else { return };
     let booking = asked.session.as_ref().map(|session| session.booking_id.clone()).unwrap_or_default();
-    let Some(asked) = Asked::read(asked, |_| None) else { return };
+    let Some(asked) = CommandRequest::read(asked, |_| None) else { return };
     assert!(asked.job().starts_with(&booking), "{asked:?}");
     assert_eq!(asked.deadline(), None, "nobody knows how old it is");
-    if let Act::Put(program, _) | Act::Release(program) | Act::Discard(program) = &asked.act {
+    if let Action::Put(program, _) | Action::Release(program) | Action::Discard(program) = &asked.act {
         let path = std::path::Path::new("/nc").join(&program.name);
         assert_eq!(path.parent(), Some(std::path::Path::new("/nc")), "{asked:?}");
         assert!(!program.name.starts_with('.'), "{asked:?}");
@@ -201,12 +201,9 @@ pub fn runs() -> Vec<Vec<u8>> {
 /// A configuration: all that is wrong is told.
 pub fn config(input: &[u8]) {
     let text = String::from_utf8_lossy(input);
-    drop(millpool_node_agent::join::read_token(&format!("{}{text}", millpool_proto::JOIN_TOKEN_PREFIX)));
+    drop(millpool_agent_runtime::join::read_token(&format!("{}{text}", millpool_proto::JOIN_TOKEN_PREFIX)));
     if let Ok(file) = toml::from_str::<File>(&text) {
         drop(resolve(file, &Overrides::default()));
-    } else if let Ok(file) = toml::from_str(&text) {
-        // Settings that the released types lack, such as Modbus sources and state rules.
-        drop(millpool_agent_runtime::config::resolve(file, &Overrides::default()));
     }
 }
 
@@ -220,7 +217,7 @@ pub fn configs() -> Vec<Vec<u8>> {
         include_str!("../seeds/every-setting.toml"),
     ];
     for config in configs {
-        toml::from_str::<millpool_agent_runtime::config::File>(config).expect("settings that there are");
+        toml::from_str::<File>(config).expect("settings that there are");
     }
     configs.map(Into::into).into()
 }

@@ -1,6 +1,6 @@
 //! The responses of polled controls: S7, and JSON with a selector.
 
-use millpool_node_agent::adapter::sparkplug::json;
+use millpool_agent_mqtt::json;
 
 const ADDRESSES: [&str; 3] = ["DB21.DBX35.0", "DB21.DBW40:int", "DB22.DBD0:real"];
 

@@ -8,8 +8,8 @@ use millpool_alliance::{Command, Entry, Format, PlantId, PrincipalId, State};
 use millpool_demo::alliance::{Alliance, Blueprint, TIME_ZONE};
 use millpool_demo::small::Orders;
 use millpool_proto::v1;
-use millpool_scheduler::planner::{pool::Pool, quote};
-use millpool_scheduler::wire::{booking, registry};
+use millpool_scheduler_planner::{pool::Pool, quote};
+use millpool_scheduler_store::wire::{booking, registry};
 use std::sync::{Arc, OnceLock};
 
 /// A Monday, seconds since the Unix epoch.
@@ -132,7 +132,11 @@ impl Sample {
         let station = self.state.stations().values().find(|s| s.machine.plant == plant).expect("a machine");
         let machine = station.id().clone();
         let events = vec![Event { seq: 1, at: START_S, machine, what: Happening::State(MachineState::Idle) }];
-        self.put(Role::Agent, &who, Command::Report { plant: plant.clone(), outbox, events });
+        self.put(
+            Role::Agent,
+            &who,
+            Command::Report { plant: plant.clone(), outbox, events, sources: Vec::new() },
+        );
         self.put(Role::Operator, "operator", Command::NoteSilence { plant, since: Some(START_S) });
     }
 }

@@ -6,12 +6,14 @@ use bytes::Bytes;
 use millpool_alliance::ledger::{Key, Segment};
 use millpool_alliance::{Entry, Format, State, invariants};
 use millpool_proto::log::v1 as log;
-use millpool_scheduler::consensus::disk::memory::MemoryDisk;
-use millpool_scheduler::consensus::disk::{LogDisk, Slot, SnapshotDisk, Write};
-use millpool_scheduler::consensus::{self, Offload, StartError, StateMachine as _, Taken, archive};
-use millpool_scheduler::records::segment;
-use millpool_scheduler::replica::Replica;
-use millpool_scheduler::wire;
+use millpool_scheduler_consensus::disk::memory::MemoryDisk;
+use millpool_scheduler_consensus::disk::{LogDisk, Slot, SnapshotDisk, Write};
+use millpool_scheduler_consensus::{
+    self as consensus, ExportedState, Offload, StartError, StateMachine as _, archive,
+};
+use millpool_scheduler_store::records::segment;
+use millpool_scheduler_store::replica::Replica;
+use millpool_scheduler_store::wire;
 use prost::Message as _;
 
 /// The cluster that the seeds' stores belong to.
@@ -70,10 +72,15 @@ pub fn states() -> Vec<Vec<u8>> {
 }
 
 /// The sample's state, as it is taken from a cluster.
-pub(crate) fn taken() -> Taken<Replica> {
+pub(crate) fn taken() -> ExportedState<Replica> {
     let state = sample().state.clone();
     let revision = state.revision();
-    Taken { cluster_id: CLUSTER.to_owned(), revision, term: TERM, state: Replica(state, Format::NEWEST) }
+    ExportedState {
+        cluster_id: CLUSTER.to_owned(),
+        revision,
+        term: TERM,
+        state: Replica(state, Format::NEWEST),
+    }
 }
 
 /// A backup's file, as it is, and with checksums that fit.
@@ -120,7 +127,7 @@ pub fn salvage(input: &[u8]) {
     }
 }
 
-fn salvaged(input: &[u8]) -> Result<Taken<Replica>, StartError> {
+fn salvaged(input: &[u8]) -> Result<ExportedState<Replica>, StartError> {
     let disk = MemoryDisk::new();
     let mut parts = Parts(input);
     while !parts.is_over() {
@@ -171,7 +178,7 @@ pub fn disks() -> Vec<Vec<u8>> {
             state.apply(index, &command).expect("the sample's entries apply");
             if index == snapshot_at {
                 let (cluster_id, state) = (CLUSTER.to_owned(), state.clone());
-                let taken = Taken { cluster_id, revision: index, term: TERM, state };
+                let taken = ExportedState { cluster_id, revision: index, term: TERM, state };
                 part(3, 0, &place(index));
                 part(SNAPSHOT, index, &consensus::backup_file(&taken).concat());
             }

@@ -4,10 +4,10 @@ use crate::sample::{START_S, sample};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use millpool_proto::v1::{Calendar, Catalogue};
-use millpool_scheduler::wire;
+use millpool_scheduler_store::wire;
 use millpool_tables::values::Clock;
 use millpool_tables::write::{Format, Language};
-use millpool_tables::{Mapping, Outcome, Workbook, calendar, machines, orders, own, templates};
+use millpool_tables::{Mapping, Review, Workbook, calendar, machines, orders, own, templates};
 use std::sync::LazyLock;
 
 static CATALOGUE: LazyLock<Catalogue> =
@@ -15,16 +15,17 @@ static CATALOGUE: LazyLock<Catalogue> =
 
 /// Reads a file as each kind of table. A refusal names at least one problem.
 pub fn read(input: &[u8]) {
-    fn check<T>(outcome: Outcome<T>) {
-        assert!(outcome.err().is_none_or(|problems| !problems.is_empty()), "refused without a problem");
+    fn check<T>(review: Review<T>) {
+        assert!(review.content.is_some() || !review.problems.is_empty(), "refused without a problem");
     }
     let Ok(book) = Workbook::read(input) else { return };
     let clock = Clock { now: Timestamp::from_second(START_S).expect("a time"), zone: TimeZone::UTC };
     let plant = machines::Plant { id: "hall", machines: &[], offers: &[], catalogue: &CATALOGUE };
-    check(machines::read(&book, plant));
-    check(calendar::read(&book, &Calendar::default()));
-    check(orders::read(&book, &CATALOGUE, &clock));
-    let review = |mapping: &Mapping| orders::review(&book, &CATALOGUE, &[], &clock, mapping);
+    let review = |mapping: &Mapping| orders::review(&book, &CATALOGUE, &[], &[], &clock, mapping);
+    check(machines::review(&book, plant, &[], &Mapping::default()));
+    check(calendar::review(&book, &Calendar::default(), &Mapping::default()));
+    check(review(&Mapping::default()));
+
     let written = review(&Mapping::default()).mapping_toml(&CATALOGUE);
     if written.len() <= millpool_tables::MAPPING_BYTES_MAX {
         let answered = review(&Mapping::read(written.as_bytes()).expect("a written mapping is valid"));
@@ -53,10 +54,10 @@ pub fn own_work(input: &[u8]) {
     }
 }
 
-fn review_template(mapping: &Mapping) -> millpool_tables::Review<Vec<orders::TableOrder>> {
+fn review_template(mapping: &Mapping) -> Review<Vec<orders::TableOrder>> {
     let file = templates::orders(Language::English).write(Format::Csv).expect("a file");
     let clock = Clock { now: Timestamp::from_second(START_S).expect("a time"), zone: TimeZone::UTC };
-    orders::review(&Workbook::read(&file).expect("a table"), &CATALOGUE, &[], &clock, mapping)
+    orders::review(&Workbook::read(&file).expect("a table"), &CATALOGUE, &[], &[], &clock, mapping)
 }
 
 /// Reads a mapping file and applies it. What would be saved of it can be read again.

@@ -2,7 +2,7 @@
 
 use super::failure::Failure;
 use super::logins::Logins;
-use super::settings::{OidcOptions, OidcSettings};
+use super::settings::OidcSettings;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use openidconnect::core::{
@@ -61,14 +61,13 @@ impl AdditionalClaims for CustomClaims {}
 
 pub(crate) struct Provider {
     pub(crate) settings: OidcSettings,
-    options: OidcOptions,
     /// The last discovery, and when it ended.
     discovery: Mutex<Option<(Instant, Result<Client, Failure>)>>,
 }
 
 impl Provider {
-    pub(crate) fn new(settings: OidcSettings, options: OidcOptions) -> Self {
-        Provider { settings, options, discovery: Mutex::default() }
+    pub(crate) fn new(settings: OidcSettings) -> Self {
+        Provider { settings, discovery: Mutex::default() }
     }
 
     /// The URL of the provider's sign-in page.
@@ -82,7 +81,7 @@ impl Provider {
                 CsrfToken::new_random,
                 Nonce::new_random,
             )
-            .add_scopes(self.options.scopes.iter().cloned().map(Scope::new))
+            .add_scopes(self.settings.options.scopes.iter().cloned().map(Scope::new))
             .set_pkce_challenge(challenge)
             .url();
         let (state, nonce, verifier) = (state.into_secret(), nonce.secret().clone(), verifier.into_secret());
@@ -110,12 +109,12 @@ impl Provider {
         let all_claims = payload(id_token)?;
         let mut identity = Identity {
             subject: format!("{} {}", claims.issuer().as_str(), claims.subject().as_str()),
-            logins: Logins::of(&self.options, &all_claims, &Value::Null),
+            logins: Logins::of(&self.settings.options, &all_claims, &Value::Null),
             user_info_failed: false,
         };
         if !identity.logins.is_complete && client.user_info_url().is_some() {
             match user_info(&client, tokens.access_token(), claims.subject()).await {
-                Ok(info) => identity.logins = Logins::of(&self.options, &all_claims, &info),
+                Ok(info) => identity.logins = Logins::of(&self.settings.options, &all_claims, &info),
                 Err(failure) => {
                     failure.log();
                     identity.user_info_failed = true;
@@ -131,9 +130,9 @@ impl Provider {
         id_token: &'a CoreIdToken,
         flow: &Flow,
     ) -> Result<&'a CoreIdTokenClaims, ClaimsVerificationError> {
-        let verifier = client
-            .id_token_verifier()
-            .set_other_audience_verifier_fn(|audience| self.options.trusted_audiences.contains(audience));
+        let verifier = client.id_token_verifier().set_other_audience_verifier_fn(|audience| {
+            self.settings.options.trusted_audiences.contains(audience)
+        });
         let claims = id_token.claims(&verifier, &Nonce::new(flow.nonce.clone()))?;
         match claims.authorized_party() {
             Some(party) if claims.audiences().len() > 1 && **party != self.settings.client_id => Err(
@@ -166,7 +165,7 @@ impl Provider {
             methods.contains(&CoreClientAuthMethod::ClientSecretPost)
                 && !methods.contains(&CoreClientAuthMethod::ClientSecretBasic)
         });
-        let in_body = self.options.secret_in_body.unwrap_or(only_post);
+        let in_body = settings.options.secret_in_body.unwrap_or(only_post);
         let (id, secret) = (
             ClientId::new(settings.client_id.clone()),
             settings.client_secret.clone().map(ClientSecret::new),
@@ -228,8 +227,9 @@ mod tests {
             issuer,
             client_id: "millpool".into(),
             client_secret: None,
+            options: Default::default(),
         };
-        let provider = Provider::new(settings, OidcOptions::default());
+        let provider = Provider::new(settings);
         for round in 1..=2 {
             let outcomes = futures::future::join_all([(); 3].map(|()| provider.start(String::new()))).await;
             assert!(outcomes.iter().all(Result::is_err));

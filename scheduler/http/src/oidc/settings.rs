@@ -12,11 +12,12 @@ pub struct OidcSettings {
     pub client_secret: Option<String>,
     /// The URL at which browsers reach Millpool.
     pub web_url: String,
+    /// How the provider differs from the defaults.
+    pub options: OidcOptions,
 }
 
 /// Adjustments for providers that differ from the defaults.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct OidcOptions {
     /// The claims that may hold a person's login, in order of preference.
     pub login_claims: Vec<String>,

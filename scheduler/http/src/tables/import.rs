@@ -13,7 +13,7 @@ use millpool_proto::web::v1::{self as web, TablePreview};
 use millpool_scheduler_service::api::path;
 use millpool_tables::booked::Booked;
 use millpool_tables::{
-    FILE_BYTES_MAX, Finding, MAPPING_BYTES_MAX, Mapping, Review, Topic, Workbook, calendar, machines, orders,
+    FILE_BYTES_MAX, MAPPING_BYTES_MAX, Mapping, Problem, Review, Topic, Workbook, calendar, machines, orders,
     own,
 };
 
@@ -69,9 +69,9 @@ async fn read<T: Send + 'static>(
             Ok((book, saved, answers)) => {
                 preview::of(reader(&book, &catalogue, &saved.with(&answers)), &saved, &catalogue, language)
             }
-            Err(finding) => {
+            Err(problem) => {
                 let mut preview = TablePreview::default();
-                add_problem(&mut preview, *finding);
+                add_problem(&mut preview, *problem);
                 (preview, None)
             }
         };
@@ -84,20 +84,20 @@ async fn read<T: Send + 'static>(
 fn open(
     request: &web::TableRequest,
     saved: &str,
-) -> std::result::Result<(Workbook, Mapping, Mapping), Box<Finding>> {
+) -> std::result::Result<(Workbook, Mapping, Mapping), Box<Problem>> {
     let saved =
-        Mapping::read(if request.ignore_saved { b"" } else { saved.as_bytes() }).map_err(Finding::of_file)?;
+        Mapping::read(if request.ignore_saved { b"" } else { saved.as_bytes() }).map_err(Problem::of_file)?;
     let mut answers =
         Mapping::default().confirming_layout(request.confirm_layout).skipping_errors(request.skip_errors);
     for answer in &request.answers {
         answers.answer(
-            Topic::named(&answer.topic).map_err(Finding::of_file)?,
+            Topic::named(&answer.topic).map_err(Problem::of_file)?,
             &answer.subject,
             &answer.value,
         );
     }
     let files: Vec<_> = request.files.iter().map(|file| (file.name.as_str(), &file.content[..])).collect();
-    Ok((Workbook::read_all(&files).map_err(Finding::from)?, saved, answers))
+    Ok((Workbook::read_all(&files)?, saved, answers))
 }
 
 fn respond(preview: &TablePreview, headers: &HeaderMap) -> Result {
@@ -177,12 +177,11 @@ pub(crate) async fn own(
     let request = v1::GetPlanningBoardRequest { plant_id: plant_id.clone(), ..Default::default() };
     let v1::GetPlanningBoardResponse { machines, .. } = api.call(path::GetPlanningBoard, request).await?;
     let orders = api.own_orders("").await?;
-    let status: v1::GetStatusResponse = api.call(path::GetStatus, v1::GetStatusRequest {}).await?;
 
     let table = read(&api, "own", &options, &headers, body, move |book, catalogue, mapping| {
         let shop =
             own::Shop { plant_id: &plant_id, machines: &machines, orders: &orders, catalogue, clock: &clock };
-        own::review_for_format(book, shop, mapping, status.format)
+        own::review(book, shop, mapping)
     });
     let Table { preview, content, .. } = table.await?;
     in_turn(move || respond(&TablePreview { own: content, ..preview }, &headers)).await?
@@ -199,7 +198,7 @@ pub(crate) async fn orders(
     let (pool, clock) = (api.machines("").await?, clock(&app, &options)?);
     let (now, parts) = (clock.clone(), api.parts().await?);
     let table = read(&api, "orders", &options, &headers, body, move |book, catalogue, mapping| {
-        orders::review_with_library(book, catalogue, &pool, &parts, &now, mapping)
+        orders::review(book, catalogue, &pool, &parts, &now, mapping)
     });
     let Table { mut preview, content, catalogue, drawing_names } = table.await?;
     let Some(orders) = content else { return respond(&preview, &headers) };
@@ -210,7 +209,7 @@ pub(crate) async fn orders(
             count = orders.len(),
             most = ORDERS_MAX
         );
-        add_problem(&mut preview, Finding::of_file(message));
+        add_problem(&mut preview, Problem::of_file(message));
         return respond(&preview, &headers);
     }
     let bookings = api.bookings(true).await?;

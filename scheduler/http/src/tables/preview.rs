@@ -6,14 +6,18 @@ use millpool_proto::web::v1::{self as web, TablePreview};
 use millpool_tables::booked::{Booked, Standing};
 use millpool_tables::orders::{TableOrder, TableStep};
 use millpool_tables::write::Language;
-use millpool_tables::{Choice, Finding, Mapping, Problem, Review};
+use millpool_tables::{Choice, Mapping, Problem, Review};
 
 const PROBLEMS_MAX: usize = 1000;
 /// Most open decisions in a preview, and most others.
 const DECISIONS_MAX: usize = 2000;
 
-fn problem(place: Problem, message: Option<&Message>, question: bool) -> web::Problem {
-    let Problem { sheet, row, column, header, .. } = place;
+fn problem(found: &Problem) -> web::Problem {
+    problem_at(found, Some(&found.message), found.question)
+}
+
+fn problem_at(place: &Problem, message: Option<&Message>, question: bool) -> web::Problem {
+    let Problem { sheet, row, column, header, .. } = place.clone();
     web::Problem {
         sheet,
         row,
@@ -25,10 +29,10 @@ fn problem(place: Problem, message: Option<&Message>, question: bool) -> web::Pr
     }
 }
 
-pub(super) fn add_problem(preview: &mut TablePreview, finding: Finding) {
+pub(super) fn add_problem(preview: &mut TablePreview, found: Problem) {
     preview.problem_count += 1;
     if preview.problems.len() < PROBLEMS_MAX {
-        preview.problems.push(problem(finding.problem, Some(&finding.message), finding.question));
+        preview.problems.push(problem(&found));
     }
 }
 
@@ -53,10 +57,9 @@ pub(super) fn of<T>(
         preview.faulty_orders = review.faulty.orders as u32;
         preview.faulty_workbook = review.faulty.workbook(language).unwrap_or_default().into();
         let left_out = review.faulty.left_out.into_iter().take(PROBLEMS_MAX);
-        preview.left_out =
-            left_out.map(|found| problem(found.problem, Some(&found.message), false)).collect();
+        preview.left_out = left_out.map(|found| problem_at(&found, Some(&found.message), false)).collect();
     }
-    review.problems.into_iter().for_each(|finding| add_problem(&mut preview, finding));
+    review.problems.into_iter().for_each(|found| add_problem(&mut preview, found));
     let mut counts = [0; 2];
     for decision in review.decisions {
         let open = decision.is_open();
@@ -80,7 +83,7 @@ pub(super) fn of<T>(
             value: decision.value,
             open,
             answered: decision.answered,
-            place: Some(problem(decision.place, decision.question.as_ref(), open)),
+            place: Some(problem_at(&decision.place, decision.question.as_ref(), open)),
             samples: decision.samples,
             choice_list: index as u32,
         });

@@ -3,10 +3,15 @@
 //! Let's Encrypt allows an account five failed validations for a name, and one more every 12 minutes.
 //! All nodes share that allowance.
 
+use crate::backoff::pause_after;
+use backon::ExponentialBuilder;
 use serde::{Deserialize, Serialize};
+use std::time::Duration;
 
-const FIRST_PAUSE_S: u64 = 60;
-const PAUSE_MAX_S: u64 = 3600;
+const PAUSES: ExponentialBuilder = ExponentialBuilder::new()
+    .with_min_delay(Duration::from_secs(60))
+    .with_factor(4.0)
+    .with_max_delay(Duration::from_secs(3600));
 const VALIDATION_REFILL_S: u64 = 12 * 60;
 /// The longest `Retry-After` that is obeyed. Let's Encrypt's longest limit lasts a week.
 const RETRY_AFTER_MAX_S: u64 = 7 * 86_400;
@@ -48,9 +53,11 @@ impl Backoff {
 
     /// The earliest time for the next order in a cluster of so many nodes.
     pub(super) fn retry_at(&self, nodes: u64) -> u64 {
-        let Some(repeats) = self.failures.checked_sub(1) else { return 0 };
+        if self.failures == 0 {
+            return 0;
+        }
 
-        let mut pause_s = FIRST_PAUSE_S.saturating_mul(4_u64.saturating_pow(repeats)).min(PAUSE_MAX_S);
+        let mut pause_s = pause_after(self.failures, PAUSES).as_secs();
         if nodes > 1 && self.validation_error.is_some() {
             pause_s = pause_s.max(nodes * VALIDATION_REFILL_S);
         }

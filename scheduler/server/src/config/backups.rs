@@ -4,15 +4,15 @@ use super::{BadSetting, Drawings, Settings, bad};
 
 /// Where and how often the leader writes backups, and which are kept.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Backups {
+pub(crate) struct Backups {
     /// A folder, a bucket, or the data folders of the nodes.
-    pub place: Drawings,
+    pub(crate) place: Drawings,
     /// The interval, seconds.
-    pub every_s: u32,
+    pub(crate) every_s: u32,
     /// How many of the newest are kept.
-    pub keep: usize,
+    pub(crate) keep: usize,
     /// For how many days the last backup of the day is kept too.
-    pub keep_days: usize,
+    pub(crate) keep_days: usize,
 }
 
 impl Backups {

@@ -1,6 +1,6 @@
 //! The command line, and the list of settings.
 
-use clap::{Arg, ArgAction, ArgMatches, Command, Parser, Subcommand};
+use clap::{Parser, Subcommand};
 use serde::{Deserialize, Serialize};
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -45,8 +45,7 @@ the public listener gRPC health and, with a token, reflection.";
     name = "millpool-scheduler",
     version,
     about = "The coordinator of a Millpool alliance: books machine time, keeps the plan and serves the plants' agents",
-    after_help = AFTER_HELP,
-    mut_subcommand("restore", Drill::add_to)
+    after_help = AFTER_HELP
 )]
 pub struct Flags {
     /// Settings file, TOML
@@ -58,53 +57,11 @@ pub struct Flags {
     /// Write, read, list and delete a test object in the stores for drawings and backups, and exit
     #[arg(long, conflicts_with = "check_config")]
     pub check_stores: bool,
-    // Before `act`, whose parser consumes the subcommand's arguments.
-    #[command(flatten)]
-    pub(super) drill: Drill,
     /// An offline command to run instead of serving
     #[command(subcommand)]
     pub act: Option<Act>,
     #[command(flatten)]
     pub(crate) settings: Settings,
-}
-
-/// `restore --drill`. It is parsed apart from [`Act::Restore`], which is released and cannot gain a field.
-#[derive(Debug)]
-pub(super) struct Drill(pub(super) bool);
-
-impl Drill {
-    fn add_to(restore: Command) -> Command {
-        let help = "Make a copy for practice, which sends no webhook, mail or remote command";
-        restore.arg(Arg::new("drill").long("drill").action(ArgAction::SetTrue).help(help)).mut_arg(
-            "reason",
-            |reason| {
-                reason
-                    .required(false)
-                    .required_unless_present("drill")
-                    .default_value_if("drill", "true", "drill")
-            },
-        )
-    }
-}
-
-impl clap::FromArgMatches for Drill {
-    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
-        Ok(Drill(matches.subcommand_matches("restore").is_some_and(|restore| restore.get_flag("drill"))))
-    }
-
-    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
-        Self::from_arg_matches(matches).map(|drill| *self = drill)
-    }
-}
-
-impl clap::Args for Drill {
-    fn augment_args(command: Command) -> Command {
-        command
-    }
-
-    fn augment_args_for_update(command: Command) -> Command {
-        command
-    }
 }
 
 /// Commands that run instead of a coordinator.
@@ -132,8 +89,17 @@ pub enum Act {
         /// A backup, made by `millpool backup` or by `salvage`
         backup: PathBuf,
         /// The reason for the restore; stored, and shown by `millpool status`. Optional with --drill
-        #[arg(long, value_name = "TEXT")]
+        #[arg(
+            long,
+            value_name = "TEXT",
+            required = false,
+            required_unless_present = "drill",
+            default_value_if("drill", "true", "drill")
+        )]
         reason: String,
+        /// Make a copy for practice, which sends no webhook, mail or remote command
+        #[arg(long)]
+        drill: bool,
     },
     /// Write a backup from the data folder of a lost cluster's node; no data in the folder is lost
     #[command(after_help = SALVAGE_HELP)]
@@ -303,9 +269,6 @@ settings! {
     silent_after_s: u64 = "MILLPOOL_SILENT_AFTER_S", "S";
     /// Log entries between two snapshots [default: 50000]
     snapshot_every: u64 = "MILLPOOL_SNAPSHOT_EVERY", "N";
-    /// Highest storage format this node accepts. Set it to the previous format during an upgrade to allow rollback
-    /// [default: latest]
-    format_max: u32 = "MILLPOOL_FORMAT_MAX", "N";
     /// Collector that receives metrics by OTLP over gRPC, http://HOST:PORT or https://HOST:PORT [default: none]
     otlp_endpoint: String = "MILLPOOL_OTLP_ENDPOINT", "URL";
     /// Interval between exports to the collector, s [default: 10]

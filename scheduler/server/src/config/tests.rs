@@ -123,7 +123,7 @@ fn an_overridden_store_is_noticed() {
     std::fs::write(file.path(), "single = true\ndrawings = '/a'\nbackups = '/b'").unwrap();
     let flags =
         Flags::parse_from(["", "--config", file.path().to_str().unwrap(), "--drawings=/a", "--backups=/c"]);
-    assert_eq!(FullConfig::load(flags).unwrap().overridden_stores, ["backups"]);
+    assert_eq!(Config::load(flags).unwrap().overridden_stores, ["backups"]);
 }
 
 #[test]
@@ -135,8 +135,8 @@ fn only_restore_takes_drill_and_then_needs_no_reason() {
         ("m restore f --reason flood --single", false, "flood"),
     ] {
         let flags = parse(line).unwrap();
-        assert!(matches!(&flags.act, Some(Act::Restore { reason, .. }) if reason == given), "{line}");
-        assert_eq!(FullConfig::load(flags).unwrap().drill, drill, "{line}");
+        let Some(Act::Restore { reason, drill: is_drill, .. }) = flags.act else { panic!("{line}") };
+        assert_eq!((reason.as_str(), is_drill), (given, drill), "{line}");
     }
     for line in ["m restore f", "m --drill", "m salvage f --drill", "m init a n1 --drill"] {
         assert!(parse(line).is_err(), "{line}");
@@ -150,7 +150,7 @@ fn acme_names_what_it_lacks() {
                     --acme-key-file=a";
     let changed = |from: &str, to: &str| {
         let line = format!("m {}", complete.replace(from, to));
-        FullConfig::load(Flags::parse_from(line.split_whitespace())).map(|full| full.acme)
+        Config::load(Flags::parse_from(line.split_whitespace())).map(|config| config.acme)
     };
     let acme = changed("", "").unwrap().unwrap();
     assert_eq!((acme.name.as_str(), acme.listen.to_string().as_str()), ("pool.example", "0.0.0.0:80"));

@@ -1,43 +1,51 @@
 //! Settings of the web listener and of the store for drawings. Secrets stay in their files.
 
-use super::{BadSetting, Settings, bad};
-use axum::http::Uri;
-use std::net::{IpAddr, SocketAddr};
+use super::{BadSetting, Settings, bad, web_options};
+use axum::http::uri::{Authority, Uri};
+use millpool_scheduler_http::{OidcOptions, TrustedProxies, is_loopback};
+use std::net::SocketAddr;
 use std::path::PathBuf;
+use url::Host;
 
 /// The web listener.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Web {
+#[derive(Clone, Debug)]
+pub(crate) struct Web {
     /// Its address.
-    pub listen: SocketAddr,
+    pub(crate) listen: SocketAddr,
     /// Where browsers reach it, without a final slash.
-    pub url: Option<String>,
+    pub(crate) url: Option<String>,
     /// Its certificate chain and private key; None for plain HTTP.
-    pub tls: Option<(PathBuf, PathBuf)>,
+    pub(crate) tls: Option<(PathBuf, PathBuf)>,
     /// How long a session lasts, hours.
-    pub session_hours: u64,
+    pub(crate) session_hours: u64,
     /// A folder that replaces the embedded web app.
-    pub root: Option<PathBuf>,
+    pub(crate) root: Option<PathBuf>,
     /// The OpenID Connect provider.
-    pub oidc: Option<Oidc>,
+    pub(crate) oidc: Option<Oidc>,
+    /// The proxies that may state a client's address.
+    pub(crate) trusted_proxies: TrustedProxies,
+    /// Whether the web app shows the banner of `millpool-demo`.
+    pub(crate) is_demo: bool,
 }
 
 /// An OpenID Connect provider.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Oidc {
+#[derive(Clone, Debug)]
+pub(crate) struct Oidc {
     /// Its name on the sign-in page.
-    pub name: String,
+    pub(crate) name: String,
     /// Its issuer URL.
-    pub issuer: String,
+    pub(crate) issuer: String,
     /// Millpool's client id there.
-    pub client_id: String,
+    pub(crate) client_id: String,
     /// The file with the client secret.
-    pub client_secret_file: Option<PathBuf>,
+    pub(crate) client_secret_file: Option<PathBuf>,
+    /// How the provider differs from the defaults.
+    pub(crate) options: OidcOptions,
 }
 
 /// Where drawings are kept.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Drawings {
+pub(crate) enum Drawings {
     /// In the node's data folder.
     Own,
     /// In this folder.
@@ -59,6 +67,10 @@ pub enum Drawings {
 
 impl Web {
     pub(super) fn of(s: &Settings) -> Result<Option<Web>, BadSetting> {
+        let trusted_proxies = web_options::trusted_proxies(s)?;
+        let oidc_options = web_options::oidc(s)?;
+        let is_demo = web_options::is_demo(s)?;
+
         let Some(listen) = s.web_listen else {
             return match s.web_url.is_some() || s.oidc_issuer.is_some() || s.web_tls_cert.is_some() {
                 true => Err(bad(
@@ -92,7 +104,8 @@ impl Web {
         if !(1..=8760).contains(&session_hours) {
             return Err(bad("web_session_hours", session_hours, "1 to 8760"));
         }
-        let web = Web { listen, url, tls, session_hours, root: s.web_root.clone(), oidc: Oidc::of(s)? };
+        let (root, oidc) = (s.web_root.clone(), Oidc::of(s, oidc_options)?);
+        let web = Web { listen, url, tls, session_hours, root, oidc, trusted_proxies, is_demo };
         match (listen.ip().is_loopback(), s.insecure_dev.unwrap_or(false), web.is_https()) {
             (false, true, _) => {
                 Err(bad("web_listen", listen, "a loopback address, because insecure_dev is on"))
@@ -107,18 +120,16 @@ impl Web {
     }
 
     /// Whether browsers use HTTPS, to this node or to a proxy.
-    pub fn is_https(&self) -> bool {
+    pub(crate) fn is_https(&self) -> bool {
         self.tls.is_some() || self.url.as_ref().is_some_and(|url| url.starts_with("https://"))
     }
 }
 
 impl Oidc {
-    fn of(s: &Settings) -> Result<Option<Oidc>, BadSetting> {
+    fn of(s: &Settings, options: OidcOptions) -> Result<Option<Oidc>, BadSetting> {
         let Some(issuer) = s.oidc_issuer.clone() else { return Ok(None) };
-        let is_local =
-            |host: &str| host == "localhost" || host.parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback());
         if !http_url(&issuer)
-            .is_some_and(|uri| uri.scheme_str() == Some("https") || uri.host().is_some_and(is_local))
+            .is_some_and(|uri| uri.scheme_str() == Some("https") || uri.host().is_some_and(is_loopback))
         {
             return Err(bad("oidc_issuer", issuer, "an https URL, exactly as the provider states it"));
         }
@@ -134,7 +145,8 @@ impl Oidc {
             ));
         }
         let name = s.oidc_name.clone().filter(|name| !name.is_empty()).unwrap_or_else(|| "SSO".to_owned());
-        Ok(Some(Oidc { name, issuer, client_id, client_secret_file: s.oidc_client_secret_file.clone() }))
+        let client_secret_file = s.oidc_client_secret_file.clone();
+        Ok(Some(Oidc { name, issuer, client_id, client_secret_file, options }))
     }
 }
 
@@ -171,8 +183,9 @@ impl Drawings {
 
 /// The endpoint for one bucket. The store uses a URL whose host begins with the bucket's name as it is, and appends the name to any other.
 fn addressed(endpoint: &str, bucket: &str, addressing: &str) -> Result<String, BadSetting> {
-    let (scheme, rest) = endpoint.split_once("://").unwrap_or_default();
     let uri = http_url(endpoint).unwrap_or_default();
+    let scheme = uri.scheme_str().unwrap_or_default();
+    let authority = uri.authority().map_or("", Authority::as_str);
     let host = uri.host().unwrap_or_default().to_ascii_lowercase();
     // The regional endpoints of Aliyun OSS and Tencent COS refuse a bucket in the path.
     let needs_virtual = match host.split('.').collect::<Vec<_>>()[..] {
@@ -180,13 +193,13 @@ fn addressed(endpoint: &str, bucket: &str, addressing: &str) -> Result<String, B
         ["cos", _, "myqcloud", "com"] => true,
         _ => false,
     };
-    let has_bucket = rest.starts_with(&format!("{bucket}."));
+    let has_bucket = authority.starts_with(&format!("{bucket}."));
     match addressing {
-        "virtual" if host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok() => {
+        "virtual" if matches!(Host::parse(&host), Ok(Host::Ipv4(_) | Host::Ipv6(_))) => {
             Err(bad("s3_addressing", addressing, "auto or path, because s3_endpoint is an IP address"))
         }
         "auto" | "virtual" if needs_virtual || addressing == "virtual" && !has_bucket => {
-            Ok(format!("{scheme}://{bucket}.{rest}"))
+            Ok(format!("{scheme}://{bucket}.{authority}{}", uri.path().trim_end_matches('/')))
         }
         "path" if has_bucket => Ok(format!("{endpoint}/{bucket}")),
         "auto" | "virtual" | "path" => Ok(endpoint.to_owned()),

@@ -1,27 +1,26 @@
 //! Settings for reverse proxies, and for the differences between identity providers.
 
 use super::{BadSetting, Settings, bad};
-use millpool_scheduler_http::{OidcOptions, Options};
+use millpool_scheduler_http::{OidcOptions, TrustedProxies};
 
-pub(super) fn of(s: &Settings) -> Result<Options, BadSetting> {
-    let mut options = Options::default();
-    if let Some(list) = &s.web_trusted_proxies {
-        let accepted = "IP addresses or networks, separated by commas, such as 10.0.0.9,10.1.0.0/24";
-        options.trusted_proxies =
-            list.parse().map_err(|entry: String| bad("web_trusted_proxies", entry, accepted))?;
-    }
-    options.oidc = oidc(s)?;
-    options.web_url = s.web_url.as_deref().map(|url| url.trim_end_matches('/').to_owned());
-    options.is_demo = s.demo == Some(true);
-    if options.is_demo && s.insecure_dev != Some(true) {
-        return Err(bad("demo", true, "false; only demonstrations with insecure_dev show the banner"));
-    }
-    Ok(options)
+pub(super) fn trusted_proxies(s: &Settings) -> Result<TrustedProxies, BadSetting> {
+    let Some(list) = &s.web_trusted_proxies else { return Ok(TrustedProxies::default()) };
+
+    let accepted = "IP addresses or networks, separated by commas, such as 10.0.0.9,10.1.0.0/24";
+    list.parse().map_err(|entry: String| bad("web_trusted_proxies", entry, accepted))
 }
 
-fn oidc(s: &Settings) -> Result<OidcOptions, BadSetting> {
-    let mut oidc = OidcOptions::default();
-    oidc.trust_logins = s.oidc_trust_logins.unwrap_or(false);
+pub(super) fn is_demo(s: &Settings) -> Result<bool, BadSetting> {
+    let is_demo = s.demo == Some(true);
+    if is_demo && s.insecure_dev != Some(true) {
+        return Err(bad("demo", true, "false; only demonstrations with insecure_dev show the banner"));
+    }
+    Ok(is_demo)
+}
+
+pub(super) fn oidc(s: &Settings) -> Result<OidcOptions, BadSetting> {
+    let mut oidc =
+        OidcOptions { trust_logins: s.oidc_trust_logins.unwrap_or(false), ..OidcOptions::default() };
     if let Some(list) = &s.oidc_login_claims {
         oidc.login_claims = words(list);
         let is_usable = |claim: &String| oidc.trust_logins || claim == "email" || claim == "phone_number";

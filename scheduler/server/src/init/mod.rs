@@ -6,11 +6,11 @@ mod deploy;
 mod host;
 mod shared;
 
-pub use crate::invitation::Invitation;
+use crate::invitation::Invitation;
 pub use crate::setup::Setup;
 
 use crate::clock::Clock;
-use crate::config::{Flags, FullConfig, Settings};
+use crate::config::{Config, Flags, Settings};
 use crate::durable::{sync_name, write_new};
 use crate::setup::DAYS_DEFAULT;
 use crate::tls::new_key;
@@ -269,7 +269,7 @@ impl Manifest {
             operator_token_file: Some(etc.join("operator-token")),
             ..extra
         });
-        FullConfig::of(settings.clone())?;
+        Config::of(settings.clone())?;
         let key = new_key()?;
         create_folder(&node_folder(folder, id), |new| {
             write(

@@ -3,7 +3,7 @@
 use super::grpc::{plain_server, serve_peers, serve_public, services, stopped};
 use crate::acme::Acme;
 use crate::api::Core;
-use crate::config::FullConfig;
+use crate::config::Config;
 use crate::failed::Failed;
 use crate::mail::Mailer;
 use crate::tls::{self, NodeTls, Renewable};
@@ -46,13 +46,12 @@ pub(super) struct AcmeListener {
 }
 
 impl Listeners {
-    pub(super) async fn bind(full: &FullConfig, files: Files) -> Result<Self, Failed> {
-        let config = &full.config;
+    pub(super) async fn bind(config: &Config, files: Files) -> Result<Self, Failed> {
         let public = listen("public", config.public_listen).await?;
         let peers = if config.single { None } else { Some(listen("peers", config.peer_listen).await?) };
         let metrics = listen("metrics", config.metrics_listen).await?;
 
-        let acme = match &full.acme {
+        let acme = match &config.acme {
             Some(settings) => Some(AcmeListener {
                 client: Acme::open(settings, &config.data_dir)?,
                 incoming: listen("acme", settings.listen).await?,
@@ -81,7 +80,6 @@ impl Listeners {
         core: &Core,
         tls: Option<&NodeTls>,
         mirrors: Vec<Mirror>,
-        web_options: millpool_scheduler_http::Options,
         mailer: Option<Mailer>,
         recorder: Option<PrometheusHandle>,
     ) -> Servers {
@@ -93,7 +91,7 @@ impl Listeners {
         }
 
         if let Some(WebListener { site, incoming }) = self.web {
-            let web = site.serve(core.clone(), services(core), web_options, mailer, incoming, stop.clone());
+            let web = site.serve(core.clone(), services(core), mailer, incoming, stop.clone());
             tasks.push(tokio::spawn(web));
         }
 

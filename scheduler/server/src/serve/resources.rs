@@ -2,7 +2,7 @@
 
 use crate::acme::Acme;
 use crate::backups::BackupStore;
-use crate::config::{Config, FullConfig};
+use crate::config::Config;
 use crate::failed::{Failed, unread};
 use crate::mail::Mailer;
 use crate::tls::NodeTls;
@@ -21,9 +21,7 @@ pub(super) struct Resources {
 }
 
 impl Resources {
-    pub(super) fn open(full: &FullConfig) -> Result<Self, Failed> {
-        let config = &full.config;
-
+    pub(super) fn open(config: &Config) -> Result<Self, Failed> {
         let drawings = stores::drawing_store(config)?;
         // Only a new node needs its stores to start. After a power cut, a file server that starts late must
         // not stop bookings.
@@ -37,7 +35,7 @@ impl Resources {
         let tls = NodeTls::of(config)?;
         let backups = BackupStore::of(config)?;
         let webhooks = Webhooks::of(config)?;
-        let mailer = full.smtp_file.as_deref().map(Mailer::of).transpose()?;
+        let mailer = config.smtp_file.as_deref().map(Mailer::of).transpose()?;
 
         // This is not fatal: the other nodes' certificates may be the wrong ones, and clients can be served.
         if let Err(error) = certificate::check(config) {
@@ -49,14 +47,9 @@ impl Resources {
 }
 
 /// Reads every file that the settings name, without starting a node.
-pub fn check_all_files(full: &FullConfig) -> Result<(), Failed> {
-    full.smtp_file.as_deref().map(Mailer::of).transpose()?;
-    full.acme.as_ref().map(|acme| Acme::open(acme, &full.config.data_dir)).transpose()?;
-    check_files(&full.config)
-}
-
-/// Like [`check_all_files`], for the main settings only.
 pub fn check_files(config: &Config) -> Result<(), Failed> {
+    config.smtp_file.as_deref().map(Mailer::of).transpose()?;
+    config.acme.as_ref().map(|acme| Acme::open(acme, &config.data_dir)).transpose()?;
     NodeTls::of(config)?;
     BackupStore::of(config)?;
     Webhooks::of(config)?;

@@ -3,7 +3,7 @@
 use super::Environment;
 use crate::api::{Access, Core, Forwarded};
 use crate::clock::Clock;
-use crate::config::{Config, FullConfig};
+use crate::config::Config;
 use crate::consensus::{self, StartError, Storage, Transport};
 use crate::expiry::Expiry;
 use crate::failed::Failed;
@@ -40,26 +40,21 @@ pub fn assemble(environment: Environment, access: Access) -> BoxFuture<'static, 
     })
 }
 
-/// The same as [`Config::consensus_options`].
-pub fn options(config: &Config) -> Result<consensus::Options, StartError> {
-    config.consensus_options()
-}
-
 /// Assembles a node on its data folder and the real network.
 pub(super) async fn start_core(
-    full: &FullConfig,
+    config: &Config,
     tls: Option<&NodeTls>,
+    commit: &'static str,
     is_drill: bool,
 ) -> Result<Core, Failed> {
-    let config = &full.config;
     let access = Access { insecure_dev: config.insecure_dev };
     let environment = open_environment(config, tls).map_err(|error| failure(config, error))?;
     let core = assemble(environment, access).await.map_err(|error| failure(config, error))?;
 
-    if !full.solver_is_idle {
+    if !config.solver_is_idle {
         core.planner.use_normal_priority();
     }
-    core.commit.get_or_init(|| full.commit);
+    core.commit.get_or_init(|| commit);
     core.drill.get_or_init(|| is_drill);
     core.ca_pem.get_or_init(|| tls.and_then(NodeTls::public_ca).unwrap_or_default());
 
@@ -74,7 +69,7 @@ fn open_environment(config: &Config, tls: Option<&NodeTls>) -> Result<Environmen
     let storage = Storage::open(&config.data_dir).map_err(StartError::Storage)?;
 
     Ok(Environment {
-        options: options(config)?,
+        options: config.consensus_options()?,
         storage,
         transport: tls.map_or_else(Transport::plain, |tls| tls.start(config.clone())),
         clock,
@@ -85,7 +80,7 @@ fn open_environment(config: &Config, tls: Option<&NodeTls>) -> Result<Environmen
             tries: None,
         },
         silent_after: Duration::from_secs(config.silent_after_s),
-        reads: config.format_max,
+        reads: Format::NEWEST,
     })
 }
 

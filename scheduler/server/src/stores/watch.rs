@@ -69,16 +69,6 @@ impl DrawingsCheck {
         let failure = is_full.map(|error| error.to_string()).or_else(|| drawings.last_failure());
         found.extend(failure.map(|cause| self.store.unusable(&cause)).filter(|new| !known.contains(new)));
         found.extend(known);
-        if mirror.is_some_and(|mirror| mirror.has_peers() && !mirror.is_supported()) {
-            found.push(Finding::warning(
-                Subject::Stores,
-                msg!("drawings-not-mirrored", "each drawing is kept only on the node that received it"),
-                msg!(
-                    "remedy-finish-upgrade",
-                    "upgrade every node and remove format_max; drawings are then copied to all nodes"
-                ),
-            ));
-        }
         if found.is_empty() {
             found.push(Finding::ok(
                 Subject::Stores,

@@ -7,9 +7,9 @@ use millpool_alliance::ledger::Account;
 use millpool_alliance::notifications::{Notification, Topic, WEBHOOKS_MAX};
 use millpool_alliance::refusal::{text, within};
 use millpool_alliance::{MemberId, PrincipalId};
+use millpool_scheduler_http::is_loopback;
 use reqwest::Url;
 use serde::Deserialize;
-use std::net::IpAddr;
 
 const TOPICS: [Topic; 4] = [Topic::Booked, Topic::AtRisk, Topic::Completed, Topic::StatementReady];
 
@@ -58,7 +58,7 @@ impl Format {
     pub(super) fn of_channel(channel: &Channel) -> Option<Self> {
         match channel.kind {
             ChannelKind::Email => None,
-            _ if channel.is_feishu() => Some(Format::Feishu),
+            ChannelKind::Feishu => Some(Format::Feishu),
             ChannelKind::Wecom => Some(Format::Wecom),
             ChannelKind::Dingtalk => Some(Format::Dingtalk),
             ChannelKind::Signed => Some(Format::Json),
@@ -108,10 +108,8 @@ pub(super) fn read(text: &str, hosts: &str) -> Result<Vec<Webhook>> {
 fn allowed_url(text: &str, hosts: &str) -> Result<Url> {
     let url = Url::parse(text).context("url must be a full https:// URL")?;
     let host = url.host_str().unwrap_or_default();
-    let is_local = host == "localhost"
-        || host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback());
     ensure!(
-        url.scheme() == "https" || url.scheme() == "http" && is_local,
+        url.scheme() == "https" || url.scheme() == "http" && is_loopback(host),
         "url must begin with https://, or with http:// on loopback"
     );
     let target = url.port().map_or(host.to_owned(), |port| format!("{host}:{port}"));

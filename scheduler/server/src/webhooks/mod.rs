@@ -16,13 +16,13 @@ pub(crate) use pace::Paces;
 use crate::api::{self, Core};
 use crate::config::Config;
 use crate::failed::{Failed, unread};
+use crate::leadership::takes_writes;
 use check::WebhooksCheck;
 use file::Webhook;
 use message::{Detail, Message};
 use millpool_alliance::Command;
-use millpool_alliance::Feature;
 use millpool_alliance::notifications::Cursor;
-use pace::{Pace, RETRY_PAUSE_MAX_S, retry_pause};
+use pace::{Pace, RETRY_PAUSE_MAX, retry_pause};
 use send::{Failure, Kind};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -183,7 +183,7 @@ async fn suspend(core: &Core, webhook: &Webhook, cause: &str) {
             "webhook {:?} is suspended: {cause}; correct or remove it, and restart",
             webhook.name
         );
-        sleep(Duration::from_secs(RETRY_PAUSE_MAX_S)).await;
+        sleep(RETRY_PAUSE_MAX).await;
     }
 }
 
@@ -193,7 +193,7 @@ async fn report_risks(core: &Core) {
         sleep(SCAN_EVERY).await;
         let (view, now) = (core.consensus.state(), core.clock.now_s());
         let state = &view.state.0;
-        if !core.consensus.leadership().is_ready || state.cursors().is_empty() {
+        if !takes_writes(core) || state.cursors().is_empty() {
             before.clear();
             continue;
         }
@@ -207,11 +207,9 @@ async fn report_risks(core: &Core) {
     }
 }
 
-/// Waits until this node leads a cluster whose format has the outbox.
+/// Waits until this node can log what it sends. Otherwise it would send the same events again and again.
 async fn leading(core: &Core) {
-    while !core.consensus.leadership().is_ready
-        || core.consensus.with_view(|view| !view.state.0.has(Feature::Webhooks))
-    {
+    while !takes_writes(core) {
         sleep(POLL).await;
     }
 }

@@ -1,6 +1,8 @@
 //! The pace of requests to each receiver. Webhooks that post to one robot share its limit.
 
 use super::file::{Format, Webhook};
+use crate::backoff::pause_after;
+use backon::ExponentialBuilder;
 use reqwest::Url;
 use std::collections::BTreeMap;
 use std::sync::{Arc, PoisonError};
@@ -11,10 +13,10 @@ use tokio::time::Instant;
 /// WeCom's and DingTalk's robots accept 20 messages a minute, and Feishu's more.
 const CHAT_PAUSE: Duration = Duration::from_millis(3200);
 /// The pause after a failure doubles from a second up to this.
-pub(super) const RETRY_PAUSE_MAX_S: u64 = 600;
+pub(super) const RETRY_PAUSE_MAX: Duration = Duration::from_secs(600);
 
 pub(super) fn retry_pause(attempt: u32) -> Duration {
-    Duration::from_secs(2_u64.saturating_pow(attempt - 1).min(RETRY_PAUSE_MAX_S))
+    pause_after(attempt, ExponentialBuilder::new().with_max_delay(RETRY_PAUSE_MAX))
 }
 
 pub(super) struct Pace {
