@@ -15,9 +15,9 @@ use millpool_alliance::{
     Command, Entry, Format, MachineId, Move, Objective, Order, PlanFigures, PlanKind, PlantId, PrincipalId,
     Reply, State, Terms, invariants,
 };
-use millpool_scheduler::planner::optimise::{Improvement, Optimiser, Problem};
-use millpool_scheduler::planner::pool::Pool;
-use millpool_scheduler::planner::{Wish, arrange, proposal, quote, repair};
+use millpool_scheduler_planner::optimise::{Improvement, Optimiser, Problem};
+use millpool_scheduler_planner::pool::Pool;
+use millpool_scheduler_planner::{BookingRequest, amendment, quote, remake, repair};
 use millpool_solver as solver;
 use std::sync::Arc;
 use std::time::Duration;
@@ -143,20 +143,26 @@ impl Planned {
         let due = order.release.max(self.world.now) + r.within(2 * 3600, 20 * 3600);
         let (quantity, machines_max) = (r.within(1, 40), *r.one(&[0, 2, 32]));
         let order = Arc::new(Order { quantity, machines_max, due, deadline: None, ..order });
-        let wish = Wish { buyer: PrincipalId::trusted("bo"), order, terms, quoted: None, hold_s: 0 };
+        let wish =
+            BookingRequest { buyer: PrincipalId::trusted("bo"), order, terms, quoted: None, hold_s: 0 };
         self.apply(Command::Tick).unwrap();
         let before = self.world.state.clone();
-        let Ok(fit) = proposal::booking(&before, &operator(), &wish).fit else { return };
-        let unchecked = arrange::best(&before, &mut self.pool, &wish.order, &wish.terms, &|_: &Layout| true);
+        let Ok(fit) = wish.best_option(&before, &self.pool, true) else { return };
+        let unchecked = quote::best_layout(&before, &self.pool, &wish.order, &wish.terms);
         self.tally.found += 1;
         self.tally.kept += usize::from(unchecked.unwrap().layout == fit.layout);
-        let Wish { buyer, order, terms, hold_s, .. } = wish;
+        let BookingRequest { buyer, order, terms, hold_s, .. } = wish;
         let change = millpool_alliance::arrange::Change::Book { buyer, order, terms, hold_s };
         let reply = self.apply(Command::Arrange { change, layout: fit.layout.clone() });
         let reply = reply.unwrap_or_else(|e| panic!("seed {}: {fit:?}: {e}", self.seed));
         let whole = Whole::of(reply.lots()).unwrap();
         let booked = (whole.quantity(), whole.completes_at(), whole.promise().price.total_fen());
-        assert_eq!(booked, (quantity, Some(fit.completes_at), fit.price_fen), "seed {}", self.seed);
+        assert_eq!(
+            booked,
+            (quantity, Some(fit.candidate.completes_at), fit.price_fen()),
+            "seed {}",
+            self.seed
+        );
         self.nobody_else_suffers(&before, whole);
         self.tally.split += usize::from(whole.lots.len() > 1);
         self.tally.rushed += usize::from(!fit.layout.moves.is_empty());
@@ -188,10 +194,9 @@ impl Planned {
             1 => Order { due: other.due.max(old.release + 60), deadline: None, ..old },
             _ => other,
         };
-        let amended =
-            proposal::amendment(&before, &operator(), id, Arc::new(order.clone()), &Terms::default());
+        let amended = amendment(&before, &operator(), id, Arc::new(order.clone()), &Terms::default());
         let is_amended = amended.is_ok();
-        let Ok(preview) = amended.or_else(|_| proposal::remake(&before, &operator(), id)) else { return };
+        let Ok(preview) = amended.or_else(|_| remake(&before, &operator(), id)) else { return };
         let reply = self.apply(preview.command).unwrap_or_else(|e| panic!("seed {}: {e}", self.seed));
         assert_eq!(reply.lots(), preview.lots, "seed {}", self.seed);
         let whole = Whole::of(reply.lots()).unwrap();
@@ -256,7 +261,7 @@ impl Planned {
 
     /// Whatever has lost its place gets one that is accepted, or there is none.
     fn repair(&mut self) {
-        for id in repair::wanting(&self.world.state) {
+        for id in repair::backlog(&self.world.state) {
             let state = self.world.state.as_of(self.world.now);
             let booking = state.bookings().get(&id).unwrap().clone();
             let Some(moves) = repair::moves(&state, &mut self.pool, &booking) else {
@@ -526,9 +531,7 @@ fn sub_lots_rush_orders_and_amendments_keep_every_rule() {
     let mut total = Tally::default();
     for seed in seeds() {
         let mut planned = Planned::new(seed);
-        if planned.world.state.format() < Format::V16 {
-            planned.apply(Command::RaiseFormat { to: Format::V16 }).unwrap();
-        }
+        planned.world.has_real_routes = true;
         for _ in 0..80 {
             match planned.world.rng.within(0, 9) {
                 0..=2 => planned.book(),
@@ -560,11 +563,9 @@ fn sub_lots_rush_orders_and_amendments_keep_every_rule() {
 /// Reviews, declines and material restrict the plan, and all of it survives the log and a snapshot.
 #[test]
 fn plans_are_accepted_under_the_fulfilment_rules() {
-    use millpool_scheduler::wire::{command, snapshot};
+    use millpool_scheduler_store::wire::{command, snapshot};
     let (mut repaired, mut moved) = (0, 0);
-    for mut planned in
-        seeds().into_iter().map(Planned::new).filter(|planned| planned.world.state.format() >= Format::V17)
-    {
+    for mut planned in seeds().into_iter().map(Planned::new).filter(|planned| planned.world.has_real_routes) {
         let mut policy = planned.world.state.policy().clone();
         // A price on plant changes would be in the solver's cost and not in the plan's.
         let rules = Rules {
@@ -631,7 +632,10 @@ fn plans_are_accepted_under_the_fulfilment_rules() {
         let image = snapshot::decode(&snapshot::encode(&state.image()), state.format()).unwrap();
         assert_eq!(State::from_image(image).hash(), state.hash());
         for entry in entries.iter().filter(|entry| matches!(entry.command, Command::Fulfil(_))) {
-            assert_eq!(&command::decode(&command::encode(entry, Format::V17), Format::V17).unwrap(), entry);
+            assert_eq!(
+                &command::decode(&command::encode(entry, Format::NEWEST), Format::NEWEST).unwrap(),
+                entry
+            );
         }
         (repaired, moved) = (repaired + planned.tally.repaired, moved + planned.tally.moved);
     }
@@ -642,13 +646,11 @@ fn plans_are_accepted_under_the_fulfilment_rules() {
 #[test]
 fn plans_go_around_hourly_slots() {
     use millpool_alliance::fulfilment::{Fulfil, HourlyMachine, SlotRequest, SlotSearch};
-    use millpool_scheduler::wire::snapshot;
+    use millpool_scheduler_store::wire::snapshot;
     let (mut slots, mut moved) = (0, 0);
     for seed in seeds().into_iter().step_by(4) {
         let mut planned = Planned::new(seed);
-        if planned.world.state.format() < Format::V17 {
-            planned.apply(Command::RaiseFormat { to: Format::V17 }).unwrap();
-        }
+        planned.world.has_real_routes = true;
         planned.pool = Pool::build(&planned.world.state, planned.world.now);
         // The solver's cost omits a slot's changeover if a move makes it the first work that its machine ever does.
         for station in

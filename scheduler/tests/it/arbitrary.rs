@@ -1,10 +1,16 @@
 //! Arbitrary values of every command, valid or not.
 
 use crate::world::*;
+use millpool_alliance::calendar::CalendarDay;
 use millpool_alliance::command::{Event, Happening, Left};
 use millpool_alliance::details::{Details, Drawing};
 use millpool_alliance::documents::{Document, DocumentKey, DocumentKind};
-use millpool_alliance::fulfilment::{Handover, OrderOptions, Rules};
+use millpool_alliance::fulfilment::slot::ExtendSlot;
+use millpool_alliance::fulfilment::{
+    Act, Action, Arranger, Handover, OrderOptions, PolicyChange, PolicyExtension, Processor, Rules,
+};
+use millpool_alliance::holidays::{Holidays, PutHolidays};
+use millpool_alliance::ledger::{Account, BillingProfile, Month, vat::PutVatProfile};
 use millpool_alliance::line::MachineState;
 use millpool_alliance::notifications::Cursor;
 use millpool_alliance::offer::{Offer, Shift};
@@ -15,6 +21,7 @@ use millpool_alliance::registry::{
     Changeover, GridFactor, Machine, MachineClass, Member, Plant, Policy, PowerModel, Principal, Role, Size,
     TransportTariff,
 };
+use millpool_alliance::supplies::Supplies;
 use millpool_alliance::zone::ZoneOffsets;
 use millpool_alliance::{
     BookingId, Command, Format, MachineId, MemberId, Move, Objective, OfferId, Operation, Order, PlanFigures,
@@ -106,12 +113,8 @@ fn any_order(r: &mut Rng) -> Order {
         reference: any_text(r),
         quantity: any_u32(r).into(),
         material: any_text(r),
-        material_ids: millpool_alliance::supplies::Supplies {
-            material: r.chance(20),
-            outside_steps: r.chance(20),
-            delivery: r.chance(20),
-        }
-        .in_ids(&any_set(r).into_iter().collect::<Vec<_>>()),
+        material_ids: any_set(r).into_iter().collect(),
+        supplies: Supplies { material: r.chance(20), outside_steps: r.chance(20), delivery: r.chance(20) },
         size: any_size(r),
         mass_g: r.next(),
         route: (0..r.within(0, 4))
@@ -470,42 +473,21 @@ fn any_person(r: &mut Rng) -> Person {
     }
 }
 
-/// A command for holidays, a VAT rate or a slot's extension.
-fn any_extension(r: &mut Rng) -> millpool_alliance::documents::Extension {
-    use millpool_alliance::fulfilment::{
-        Arranger, FairAct, FairAction, PolicyChange, PolicyExtension, Processor,
-    };
-    use millpool_alliance::holidays::{Holidays, PutHolidays};
-    use millpool_alliance::ledger::{Account, BillingProfile, Month, vat::PutVatProfile};
-    use millpool_alliance::{
-        calendar::CalendarDay, documents::Extension, fulfilment::slot::ExtendSlot, zone::ZoneOffsets,
-    };
+/// A step of fulfilment, or a command for the policy, holidays, a VAT rate or a slot's extension.
+fn any_commercial_command(r: &mut Rng) -> Command {
     match r.within(0, 5) {
-        5 => {
-            use millpool_alliance::fulfilment::{Act, Action, Fulfil};
-
-            let act = Act::new(BookingId::numbered(r.next()), Action::Counter, any_u32(r));
-            let command = Command::Fulfil(Fulfil::Act(act, Default::default()).into());
-            Extension::Priced(
-                millpool_alliance::agreement::Priced {
-                    command,
-                    fen_per_piece: i64::from(any_u32(r)) + 1,
-                    rates: Default::default(),
-                    valid_days: any_u32(r),
-                    lead_days: any_u32(r),
-                    open_steps: vec![any_u32(r)],
-                    derived_steps: vec![any_u32(r)],
-                }
-                .into(),
-            )
-        }
+        5 => Command::act(Act {
+            fen_per_piece: i64::from(any_u32(r)) + 1,
+            ..Act::new(BookingId::numbered(r.next()), Action::Counter, any_u32(r))
+        }),
         4 => {
             let (policy, expected_revision) = (Default::default(), r.next());
-            let mut extension = PolicyExtension::default();
-            extension.fair_outcomes = r.chance(50);
-            extension.adaptive_reserves = r.chance(50);
-            extension.overtime_limit_fen = r.next() as u32;
-            Extension::PolicyChange(PolicyChange { policy, extension, expected_revision }.into())
+            let extension = PolicyExtension {
+                fair_outcomes: r.chance(50),
+                adaptive_reserves: r.chance(50),
+                overtime_limit_fen: r.next() as u32,
+            };
+            Command::PolicyChange(PolicyChange { policy, extension, expected_revision }.into())
         }
         3 => {
             let processor = r.chance(50).then(|| Processor {
@@ -514,7 +496,7 @@ fn any_extension(r: &mut Rng) -> millpool_alliance::documents::Extension {
                 contact_name: any_text(r),
                 contact_phone: any_text(r),
             });
-            let act = FairAct {
+            let act = Act {
                 text: any_text(r),
                 files: any_details(r).drawings,
                 count: r.chance(50).then(|| any_u32(r)),
@@ -523,12 +505,12 @@ fn any_extension(r: &mut Rng) -> millpool_alliance::documents::Extension {
                     .chance(50)
                     .then(|| *r.one(&[Arranger::Sender, Arranger::Receiver, Arranger::Alliance])),
                 processor,
-                fen: r.chance(50).then(|| any_u32(r).into()),
+                damages_fen: r.chance(50).then(|| any_u32(r).into()),
                 sent_at: any_u32(r).into(),
                 wanted: r.chance(50).then_some(millpool_alliance::fulfilment::Remedy::Remake),
-                ..FairAct::new(BookingId::numbered(r.next()), *r.one(FairAction::ALL), any_u32(r))
+                ..Act::new(BookingId::numbered(r.next()), *r.one(Action::ALL), any_u32(r))
             };
-            Extension::FairAct(act.into())
+            Command::act(act)
         }
         0 => {
             let days = vec![CalendarDay {
@@ -541,17 +523,17 @@ fn any_extension(r: &mut Rng) -> millpool_alliance::documents::Extension {
                 Holidays { buyer, days, revision: r.next() },
                 vec![ZoneOffsets { name: any_text(r), spans: Vec::new() }],
             );
-            Extension::PutHolidays(PutHolidays { holidays, zones, accept_disturbance: r.chance(50) }.into())
+            Command::PutHolidays(PutHolidays { holidays, zones, accept_disturbance: r.chance(50) }.into())
         }
         1 => {
             let empty = millpool_alliance::State::default().billing_profile(&Account::Bank);
             let profile = BillingProfile { tax_number: any_text(r), revision: r.next(), ..empty };
             let from = r.chance(50).then(|| Month::of(any_u32(r).into(), 0));
-            Extension::PutVatProfile(PutVatProfile { profile, vat_bp: any_u32(r), from }.into())
+            Command::PutVatProfile(PutVatProfile { profile, vat_bp: any_u32(r), from }.into())
         }
         _ => {
             let (booking, extra_s) = (BookingId::numbered(r.next()), r.next() as i64);
-            Extension::ExtendSlot(ExtendSlot { booking, extra_s, price_max_fen: r.next() as i64 })
+            Command::ExtendSlot(ExtendSlot { booking, extra_s, price_max_fen: r.next() as i64 })
         }
     }
 }
@@ -561,8 +543,8 @@ pub fn any_command(r: &mut Rng) -> Command {
     let booking = BookingId::numbered(r.next());
     let expected_revision = r.next();
     match r.within(0, 31) {
-        31 => Command::carrying(any_extension(r)),
-        30 => Command::of_own_edit(any_own_edit(r)),
+        31 => any_commercial_command(r),
+        30 => Command::OwnEdit(any_own_edit(r).into()),
         29 => {
             let kind = if r.chance(50) { DocumentKind::ImportMapping } else { DocumentKind::OrderList };
             let owner = millpool_alliance::Caller { role: Role::Buyer, id: PrincipalId::trusted(&any_id(r)) };
@@ -700,6 +682,7 @@ pub fn any_command(r: &mut Rng) -> Command {
                     what: any_happening(r),
                 })
                 .collect(),
+            sources: Vec::new(),
         },
     }
 }

@@ -3,7 +3,7 @@
 
 use crate::harness::*;
 use millpool_proto::v1;
-use millpool_scheduler::api::HELD_MAX;
+use millpool_scheduler_service::api::HELD_MAX;
 use tonic::{Code, Response, Status};
 use tonic_types::StatusExt as _;
 

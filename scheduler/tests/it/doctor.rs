@@ -4,7 +4,7 @@ mod addresses;
 
 use crate::agents::{Agent, hello};
 use crate::harness::*;
-use millpool_cli::{Surroundings, parse::Clock};
+use millpool_cli::{Clock, Surroundings};
 use millpool_proto::v1;
 use millpool_proto::v1::diagnostics_service_client::DiagnosticsServiceClient;
 use millpool_proto::v1::shop_floor_service_client::ShopFloorServiceClient;
@@ -43,6 +43,7 @@ async fn millpool_as(token: &str, port: u16, words: &str) -> (u8, String, String
         },
         terminal: None,
         interrupted: Box::pin(std::future::pending()),
+        follows_simulated_clock: false,
     };
     let words = format!("millpool --endpoints 127.0.0.1:{port} {words}");
     let code = millpool_cli::run(words.split(' ').map(str::to_owned).collect(), around).await;

@@ -136,18 +136,6 @@ async fn cad_files_and_archives_reach_the_plant_as_they_are() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn cad_files_need_format_18() {
-    let cluster = Cluster::with(1, &[("format-max", "17")]).await;
-    found_alliance(&cluster.operator(0)).await;
-    let buyer = Http::of(&cluster, 0).token("buyer:bo");
-    let refusal = buyer.post("/drawings?name=part.dwg", "", "AC1032").await.refusal();
-    assert!(refusal.contains("WRONG_STATUS"), "{refusal}");
-    let mut renamed = buyer.post("/drawings?name=part.pdf", "", pdf(99)).await.ok();
-    renamed["name"] = json!("part.dwg");
-    assert_eq!(book(&buyer, &renamed, 0).await.refusal(), "400 INVALID_FIELD order.details.drawings[0].name");
-}
-
 /// Uploads at one node and reads at another; then backs up with the CLI and restores into a store of its own.
 async fn survives_backup_and_restore(settings: &[(&str, &str)], restored_store: &str, bytes: usize) {
     let cluster = Cluster::with(3, settings).await;

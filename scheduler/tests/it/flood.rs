@@ -8,8 +8,9 @@ use crate::harness::*;
 use crate::simulated::WRITE_TIME;
 use millpool_alliance::idempotency::LARGE_BYTES_MAX;
 use millpool_proto::v1;
-use millpool_scheduler::planner::QUEUE_MAX;
-use millpool_scheduler::{api, wire};
+use millpool_scheduler_planner::QUEUE_MAX;
+use millpool_scheduler_service::api;
+use millpool_scheduler_store::wire;
 use prost::Message as _;
 use std::sync::mpsc;
 use std::time::Duration;
@@ -169,7 +170,7 @@ fn hold_long_quote(core: api::Core) -> (mpsc::Sender<()>, std::thread::JoinHandl
     };
     let order = wire::booking::read_order(order_of(4)).unwrap();
     let thread = std::thread::spawn(move || {
-        runtime.block_on(core.quotes.quote(api::operator(), newest, order)).is_ok()
+        runtime.block_on(core.quotes.offers(api::operator(), newest, order)).is_ok()
     });
     entered.recv_timeout(PATIENCE).unwrap();
     (release, thread)

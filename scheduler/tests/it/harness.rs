@@ -13,7 +13,7 @@ use millpool_proto::v1::plan_service_client::PlanServiceClient;
 use millpool_proto::v1::plant_service_client::PlantServiceClient;
 use millpool_proto::v1::remote_service_client::RemoteServiceClient;
 use millpool_proto::v1::{self, GetStatusResponse};
-use millpool_scheduler::config::FirstMember;
+use millpool_scheduler_server::config::FirstMember;
 use std::collections::HashMap;
 use std::future::Future;
 use std::path::PathBuf;
@@ -240,8 +240,14 @@ impl Cluster {
 
     /// Asks a node to stop, and waits until it has.
     pub async fn terminate(&mut self, index: usize) -> ExitStatus {
+        let id = self.nodes[index].process.as_ref().unwrap().id();
+        Command::new("kill").arg("-TERM").arg(id.to_string()).status().unwrap();
+        self.ended(index).await
+    }
+
+    /// Waits until a node's process has ended.
+    pub async fn ended(&mut self, index: usize) -> ExitStatus {
         let mut process = self.nodes[index].process.take().unwrap();
-        Command::new("kill").arg("-TERM").arg(process.id().to_string()).status().unwrap();
         let begun = Instant::now();
         loop {
             if let Some(status) = process.try_wait().unwrap() {

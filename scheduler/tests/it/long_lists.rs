@@ -6,7 +6,7 @@ use crate::http::Http;
 use bytes::{Buf, BufMut};
 use millpool_alliance::registry::Role;
 use millpool_proto::{path, v1};
-use millpool_scheduler::api::{OPERATIONS, Operation, SCHEMA};
+use millpool_scheduler_service::api::{OPERATIONS, Operation, SCHEMA};
 use prost::encoding::{self, DecodeContext, WireType};
 use prost::{DecodeError, Message};
 use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};

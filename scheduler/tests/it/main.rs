@@ -13,7 +13,6 @@ mod bad_input;
 mod billing;
 mod calendars;
 mod catalogue;
-mod consumer;
 mod doctor;
 mod drawings;
 mod flood;

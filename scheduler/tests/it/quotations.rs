@@ -352,16 +352,6 @@ async fn invalid_requests_name_their_field() {
     assert_booked_as_offered(&request, &buyer.book(&request).await.unwrap());
 }
 
-#[tokio::test(start_paused = true)]
-async fn quotations_need_format_18() {
-    let mut cluster = Cluster::simulated_with(1, &[("format-max", "17")]).await;
-    cluster.leader().await;
-    let buyer = Buyer::at(&cluster, 0);
-    assert!(buyer.price(basket(1)).await.unwrap_err().message().contains("storage format 18"));
-    assert_eq!(refusal(buyer.save_as("a", basket(1)).await), "WRONG_STATUS");
-    assert!(buyer.numbers().await.is_empty());
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn a_quotations_drawings_are_its_buyers_own_and_are_backed_up() {
     let cluster = Cluster::start(1).await;

@@ -104,12 +104,6 @@ async fn an_alliance_goes_on_from_a_backup_in_another_cluster() {
         assert!(!data.exists(), "{says}");
     }
 
-    let former = millpool_alliance::Format::PREVIOUS.to_string();
-    let act = ["restore", file.to_str().unwrap(), "--reason", "a drill", "--format-max", &former];
-    let held_back = scheduler(&data, "again", &ports, &act).output().unwrap();
-    assert_eq!(held_back.status.code(), Some(2), "{}", told(&held_back));
-    assert!(told(&held_back).contains("format_max") && !data.exists(), "{}", told(&held_back));
-
     let done = restore(&file, &data, "again", "the hall burnt down");
     assert_eq!(done.status.code(), Some(0), "{}", told(&done));
     assert!(told(&done).contains("with 1 bookings"), "{}", told(&done));

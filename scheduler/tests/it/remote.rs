@@ -221,7 +221,7 @@ async fn what_was_done_in_a_session_is_not_refused_when_it_is_repeated_after_tha
 }
 
 fn sha256(content: &[u8]) -> String {
-    sha2::Sha256::digest(content).iter().map(|byte| format!("{byte:02x}")).collect()
+    hex::encode(sha2::Sha256::digest(content))
 }
 
 /// Hands the program of a PUT over in parts; answers with what has been received, or what was said to the last.

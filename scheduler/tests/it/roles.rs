@@ -8,7 +8,7 @@ use crate::http::*;
 use company::Pool;
 use millpool_alliance::people::Duties;
 use millpool_alliance::registry::Role;
-use millpool_scheduler::api::{OPERATIONS, Operation, TABLE};
+use millpool_scheduler_service::api::{OPERATIONS, Operation, TABLE};
 use serde_json::json;
 use std::collections::BTreeMap;
 use tonic::Status;

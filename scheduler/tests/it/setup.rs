@@ -128,8 +128,8 @@ async fn init_names_the_remedy_and_overwrites_nothing() {
 async fn init_takes_settings_from_a_file_and_names_each_cluster_differently() {
     let shell = Shell::new();
     let init = |name| format!("millpool-scheduler init {name} localhost --in-place --config s.toml");
-    fs::write(shell.path("s.toml"), b"\n# \xb1\xb8\xb7\xdd").unwrap();
-    shell.fails(&init("a"), "line 2 is not UTF-8; save").await;
+    fs::write(shell.path("s.toml"), b"\n# \xff").unwrap();
+    shell.fails(&init("a"), "line 2 is not UTF-8, and").await;
     fs::write(shell.path("s.toml"), "backups = 'kept'\nweb_listen = '127.0.0.1:8443'").unwrap();
     let mut names = Vec::new();
     for name in ["a", "b"] {

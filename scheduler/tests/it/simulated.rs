@@ -4,13 +4,13 @@
 
 use hyper_util::rt::TokioIo;
 use millpool_alliance::Format;
-use millpool_scheduler::api::{Access, Core};
-use millpool_scheduler::clock::Clock;
-use millpool_scheduler::config::FirstMember;
-use millpool_scheduler::consensus::disk::memory::MemoryDisk;
-use millpool_scheduler::consensus::{Offload, Options, Transport, seed_this_thread};
-use millpool_scheduler::planner::Schedule;
-use millpool_scheduler::serve::{self, Environment};
+use millpool_scheduler_consensus::disk::memory::MemoryDisk;
+use millpool_scheduler_consensus::{Offload, Options, Transport, seed_this_thread};
+use millpool_scheduler_planner::Schedule;
+use millpool_scheduler_server::config::FirstMember;
+use millpool_scheduler_server::serve::{self, Environment};
+use millpool_scheduler_service::api::{Access, Core};
+use millpool_scheduler_store::clock::Clock;
 use std::cell::Cell;
 use std::collections::HashMap;
 use std::io;
@@ -115,7 +115,8 @@ impl Simulation {
         self.nodes.iter().for_each(|node| node.disk.slow_down(move || time));
     }
 
-    /// Starts a node on what its disk holds.
+    /// Starts a node on what its disk holds. With the setting `reads`, which only a simulated node has, it acts like
+    /// the release of that format.
     pub fn start(&mut self, index: usize, settings: &[(String, String)]) {
         let (member, node, network) = (&self.members[index], &mut self.nodes[index], self.network.clone());
         *node = Node { disk: node.disk.clone(), ..Node::default() };
@@ -123,9 +124,9 @@ impl Simulation {
         let setting = |name: &str| {
             settings.iter().find(|(flag, _)| flag == name).map(|(_, value)| value.parse::<i64>().unwrap())
         };
-        let given = ["clock-epoch-ms", "clock-scale", "silent-after-s", "format-max"].map(setting);
+        let given = ["clock-epoch-ms", "clock-scale", "silent-after-s", "reads"].map(setting);
         assert_eq!(given.iter().flatten().count(), settings.len(), "no other setting is simulated");
-        let [epoch_ms, scale, silent_after_s, format_max] = given;
+        let [epoch_ms, scale, silent_after_s, reads] = given;
         let format =
             |number| Format::ALL.iter().copied().find(|format| i64::from(format.number()) == number).unwrap();
         let environment = Environment {
@@ -138,7 +139,7 @@ impl Simulation {
             clock: Clock::scaled(epoch_ms.unwrap_or(0), scale.unwrap_or(1)).read_by(now_ms),
             schedule: Schedule { every: minute, time_limit: Duration::ZERO, threads: 1, tries: None },
             silent_after: silent_after_s.map_or(minute, |seconds| Duration::from_secs(seconds as u64)),
-            reads: format_max.map_or(Format::NEWEST, format),
+            reads: reads.map_or(Format::NEWEST, format),
         };
         let peers = self.network.listen(&member.peer_address, &node.killed);
         let public = self.network.listen(&member.public_address, &node.killed);

@@ -3,8 +3,8 @@
 use crate::harness::*;
 use millpool_alliance::{Format, State};
 use millpool_proto::v1;
-use millpool_scheduler::consensus::{Storage, read_backup, salvage};
-use millpool_scheduler::replica::Replica;
+use millpool_scheduler_consensus::{Storage, read_backup, salvage};
+use millpool_scheduler_store::replica::Replica;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -34,13 +34,13 @@ fn a_format_15_backup_keeps_its_hash() {
     );
 }
 
-/// Unpacks a killed node, and replays its log tail on its snapshot.
-async fn killed_node(format: Format) -> (tempfile::TempDir, State) {
+/// Unpacks the killed node whose data folder is `data`, and replays its log tail on its snapshot.
+async fn killed_node(format: Format, data: &str) -> (tempfile::TempDir, State) {
     let folder = tempfile::tempdir().unwrap();
     let archive = fixture(format, "killed-node-and-agent.tgz");
     let unpacked = Command::new("tar").arg("xzf").arg(archive).arg("-C").arg(folder.path()).status();
     assert!(unpacked.unwrap().success());
-    let storage = Storage::open(&folder.path().join("data")).unwrap();
+    let storage = Storage::open(&folder.path().join(data)).unwrap();
     let state = salvage(&storage, Replica::default()).await.unwrap().taken.state.0;
     (folder, state)
 }
@@ -48,11 +48,21 @@ async fn killed_node(format: Format) -> (tempfile::TempDir, State) {
 /// The hash also covers the actors of entries, which the recorded logs lack.
 #[tokio::test]
 async fn a_format_17_node_keeps_its_hash() {
-    let (_, state) = killed_node(Format::V17).await;
+    let (_, state) = killed_node(Format::V17, "data").await;
     assert_eq!(
         (state.format(), state.bookings().len(), state.hash()),
         (Format::V17, 25, 5_516_620_095_285_833_410)
     );
+}
+
+#[tokio::test]
+async fn both_format_20_nodes_keep_their_hashes() {
+    for (alliance, bookings, hash) in
+        [("recommended", 37, 10_786_755_939_178_536_477), ("earlier", 28, 16_998_634_584_432_918_024)]
+    {
+        let (_, state) = killed_node(Format::V20, alliance).await;
+        assert_eq!((state.format(), state.bookings().len(), state.hash()), (Format::V20, bookings, hash));
+    }
 }
 
 /// The fixture's second booking, as the command line of release 9a0c8af requested it.
@@ -83,7 +93,7 @@ fn second_booking(request_id: String) -> v1::BookRequest {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_request_that_the_previous_release_answered_is_not_booked_again_after_the_upgrade() {
-    let (folder, state) = killed_node(Format::V15).await;
+    let (folder, state) = killed_node(Format::V15, "data").await;
     let data = folder.path().join("data");
     assert_eq!(
         (state.format(), state.bookings().len(), state.hash()),

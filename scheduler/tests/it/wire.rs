@@ -4,9 +4,9 @@
 use crate::world::{Rng, World, any_entry};
 use millpool_alliance::command::Reply;
 use millpool_alliance::{Format, Refusal, State};
-use millpool_scheduler::consensus::StateMachine as _;
-use millpool_scheduler::replica::Replica;
-use millpool_scheduler::wire::{command, snapshot};
+use millpool_scheduler_consensus::StateMachine as _;
+use millpool_scheduler_store::replica::Replica;
+use millpool_scheduler_store::wire::{command, snapshot};
 use std::sync::Arc;
 
 /// One change to some bytes: a bit, a byte, a cut, a hole, a repetition.
@@ -93,9 +93,9 @@ fn live(world: &mut World) {
         return world.apply_random_event();
     }
     let (order, terms) = (world.order(), world.terms());
-    let pool = millpool_scheduler::planner::pool::Pool::build(&world.state, world.now);
+    let pool = millpool_scheduler_planner::pool::Pool::build(&world.state, world.now);
     let state = world.state.as_of(world.now);
-    let Ok(found) = millpool_scheduler::planner::quote::candidates(&state, &pool, &order, &terms) else {
+    let Ok(found) = millpool_scheduler_planner::quote::candidates(&state, &pool, &order, &terms) else {
         return;
     };
     let placement = found[0].seats.clone();
@@ -147,7 +147,9 @@ fn another_format_is_refused_and_not_guessed_at() {
     assert_eq!(command::decode(&bytes, Format::NEWEST).as_ref(), Ok(&entry), "a newer version reads it");
     let newer = command::encode(&entry, Format::NEWEST);
     let (newest, next) = (Format::NEWEST.number(), Format::NEWEST.number() + 1);
-    let says = |refusal: Refusal, format: u32| refusal.message.contains(&format!("of format {format}; "));
+    let says = |refusal: Refusal, format: u32| {
+        refusal.message.to_string().contains(&format!("of format {format}; "))
+    };
     assert!(says(command::decode(&newer, Format::OLDEST).unwrap_err(), newest));
     for unknown in [next, Format::OLDEST.number() - 1] {
         bytes[1] = unknown as u8;

@@ -52,7 +52,7 @@ async fn a_worker_runs_within_a_limit_on_its_address_space() {
     assert!((limit - (mapped - data)).abs_diff(worker::memory_bytes_max()) < MIB, "{limit} {mapped} {data}");
 
     let program = format!("G21 G90\n{}M30\n", "G1 X10 F600\nG1 X0\n".repeat(500_000));
-    let input = worker::header("a.nc", program.len() as u64) + &program;
+    let input = worker::header("a.nc", program.len() as u64, Default::default()) + &program;
     child.stdin.take().unwrap().write_all(input.as_bytes()).unwrap();
     let output = child.wait_with_output().unwrap();
     let text = String::from_utf8(output.stdout).unwrap();

@@ -67,6 +67,8 @@ pub struct World {
     pub entries: Vec<Entry>,
     seqs: std::collections::BTreeMap<PlantId, u64>,
     offers: u32,
+    /// Whether orders and machines also use the rarer fields of a route.
+    pub has_real_routes: bool,
 }
 
 impl World {
@@ -82,10 +84,13 @@ impl World {
             entries: vec![],
             seqs: Default::default(),
             offers: 0,
+            has_real_routes: false,
         };
+        world.must(Command::RaiseFormat { to: Format::NEWEST });
+
         let mut policy = world.policy();
-        if world.rng.chance(50) {
-            world.must(Command::RaiseFormat { to: Format::NEWEST });
+        world.has_real_routes = world.rng.chance(50);
+        if world.has_real_routes {
             policy = Policy { history_keep_s: 600, day_start_s: 3600, shift_s: 7200, ..policy };
             let terms = &mut policy.commercial.terms;
             (terms.fee_bp, terms.vat_bp, terms.cancellation_fee_bp, terms.late_credit_bp_per_day) =
@@ -117,7 +122,7 @@ impl World {
         for m in 0..world.rng.within(2, 6) {
             let plant = format!("p-{}", world.rng.within(0, plants - 1));
             let mut machine = world.machine(&format!("m-{m}"), &plant);
-            if world.state.format() >= Format::V16 && world.rng.chance(30) {
+            if world.has_real_routes && world.rng.chance(30) {
                 (machine.setup_families, machine.changeovers, machine.initial_family) = Default::default();
                 machine.setup_rate_fen_per_hour += world.rng.within(0, 59);
             }
@@ -245,6 +250,7 @@ impl World {
             quantity: r.within(1, 12),
             material: (*r.one(&["steel", "steel", "aluminium"])).into(),
             material_ids: Vec::new(),
+            supplies: Default::default(),
             size: Size { x_mm: 100, y_mm: 300, z_mm: 200 },
             mass_g: 1000,
             route,
@@ -259,10 +265,10 @@ impl World {
             details: None,
             options: None,
         };
-        if self.state.format() >= Format::V16 { self.with_real_route(order) } else { order }
+        if self.has_real_routes { self.with_real_route(order) } else { order }
     }
 
-    /// The order with what format 16 adds: pauses between pieces, fractional and fixed times, waits, no family, a past due date.
+    /// The order with pauses between pieces, fractional and fixed times, waits, no family, a past due date.
     fn with_real_route(&mut self, mut order: Order) -> Order {
         let r = &mut self.rng;
         for op in &mut order.route {
@@ -444,7 +450,11 @@ impl World {
         let seq = self.seqs.entry(plant.clone()).or_insert(0);
         *seq += 1;
         let event = Event { seq: *seq, at, machine, what };
-        self.do_(operator(), Command::Report { plant, outbox: "box".into(), events: vec![event] }).unwrap();
+        self.do_(
+            operator(),
+            Command::Report { plant, outbox: "box".into(), events: vec![event], sources: Vec::new() },
+        )
+        .unwrap();
     }
 }
 

@@ -11,7 +11,7 @@ use std::path::PathBuf;
     max_term_width = 110,
     after_help = "\
 Examples:
-  millpool-faults                                  every scenario
+  millpool-faults                                  every scenario but rolling-upgrade
   millpool-faults --list                           describe the scenarios
   millpool-faults --only kill-one --rounds 100     kill a node 100 times under load
   millpool-faults --only kill-one --plant lose     a check that must fail
@@ -40,7 +40,7 @@ pub(crate) struct Args {
     /// Inject a bug that the checks must find: the run must then end with exit code 1
     #[arg(long, value_name = "BUG")]
     pub(crate) plant: Option<Plant>,
-    /// A previous version's millpool-scheduler, for rolling-upgrade [default: this one, limited to the previous format]
+    /// The previous release's millpool-scheduler, which rolling-upgrade needs
     #[arg(long, value_name = "FILE")]
     pub(crate) former: Option<PathBuf>,
     /// The previous release's millpool, for rolling-upgrade: it books and lists at every stage of the upgrade

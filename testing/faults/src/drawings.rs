@@ -1,5 +1,4 @@
-//! Drawings in a rolling upgrade: each node of the previous release keeps its own uploads, and the upgraded cluster must carry
-//! them over.
+//! Drawings in a rolling upgrade: uploads to nodes of either release must survive it.
 
 use crate::check::broken;
 use crate::stage::{ANSWERS_WITHIN, Stage};

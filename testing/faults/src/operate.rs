@@ -4,16 +4,20 @@ use crate::check::broken;
 use crate::command;
 use crate::drawings::Drawings;
 use crate::former_agent::FormerAgent;
-use crate::stage::{Account, Run, Stage};
-use anyhow::Context as _;
-use millpool_cli::client::Client;
+use crate::stage::{ANSWERS_WITHIN, Account, Run, Stage};
+use anyhow::{Context as _, ensure};
+use millpool_cli::client::{Client, ErrorKind};
 use millpool_demo::cluster::{NODES, Version};
 use millpool_demo::setup;
+use millpool_demo::small::Orders;
 use millpool_proto::v1::{
-    AddNodeRequest, GetStatusRequest, RemoveNodeRequest, TakeSnapshotRequest, TransferLeaderRequest,
+    AddNodeRequest, BookRequest, GetStatusRequest, RemoveNodeRequest, TakeSnapshotRequest,
+    TransferLeaderRequest,
 };
 use std::time::{Duration, Instant};
 
+/// The node that is upgraded last. Until then it leads whenever bookings are expected.
+const LAST: usize = NODES - 1;
 /// Once the last node is upgraded, the cluster goes on to the new format within this.
 const RAISED_WITHIN: Duration = Duration::from_secs(15);
 /// How long a snapshot may take on a busy machine. Its speed is not what is checked.
@@ -39,11 +43,12 @@ async fn restart(stage: &mut Stage, index: usize) -> anyhow::Result<()> {
 }
 
 /// Every node in turn is stopped, and started again in the present version. Each then leads those that are not yet
-/// upgraded, and takes a snapshot; only when the last one is upgraded may the format rise. Drawings are uploaded at
-/// every stage.
+/// upgraded; only when the last one is upgraded may the format rise. Drawings are uploaded at every stage.
 pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
+    let program =
+        run.args.former.clone().context("give the previous release's millpool-scheduler with --former")?;
     let mut options = run.options();
-    options.begins = run.args.former.clone().map_or(Version::HeldBack, Version::Binary);
+    options.begins = Version::Binary(program);
     let mut stage = Stage::set_up(run, options).await?;
     let former = raised(&stage).await?;
     let agent = FormerAgent::start(run, &mut stage).await?;
@@ -54,30 +59,31 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
     for index in 0..NODES {
         take_snapshot(&stage.operator_at(index)?).await?;
     }
+    lead(&mut stage, LAST).await?;
+
     for index in 0..NODES {
         let status = stage.operator.get_status(GetStatusRequest {}).await;
         let status = status.map_err(|error| broken(error.to_string()))?;
         if status.format != former {
             return Err(broken("the format rose before the last node was upgraded"));
         }
+
         drawings.upload_to_each_node(&mut stage).await?;
         stage.cluster.upgrade_node(index);
         restart(&mut stage, index).await?;
-        // From here on the leader changes on purpose.
-        stage.was_calm(Instant::now())?;
-        let node_id = stage.cluster.as_member(index).id;
-        let lead = stage.operator.transfer_leader(TransferLeaderRequest { node_id }).await;
-        lead.map_err(|error| {
-            broken(format!("leadership could not be transferred to node {node_id}: {error}"))
-        })?;
-        take_snapshot(&stage.operator).await?;
+        if index < LAST {
+            lead_older_nodes(&mut stage, index, agent.as_ref()).await?;
+        }
+
         use_former_cli(run, &mut stage, index).await?;
         if let Some(agent) = &agent {
             agent.reports(&stage).await?;
         }
     }
+
     let began = Instant::now();
     let (present, took) = (raised(&stage).await?, began.elapsed());
+    ensure!(present > former, "--former writes format {former} like this release; name an older one");
     let note =
         format!("format {present} instead of {former} was written within {took:.1?} of the last upgrade");
     stage.account.notes.push(note);
@@ -94,6 +100,65 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
         agent.completes_bookings(&mut stage).await?;
     }
     stage.finish().await
+}
+
+/// Makes a node the leader.
+async fn lead(stage: &mut Stage, index: usize) -> anyhow::Result<()> {
+    // From here on the leader changes on purpose.
+    stage.was_calm(Instant::now())?;
+
+    let node_id = stage.cluster.as_member(index).id;
+    let moved = stage.operator.transfer_leader(TransferLeaderRequest { node_id }).await;
+    moved
+        .map_err(|error| broken(format!("leadership could not be transferred to node {node_id}: {error}")))?;
+    Ok(())
+}
+
+/// An upgraded node leads a cluster of the previous format. It serves reads, takes reports and a snapshot, and tells a
+/// buyer to retry. The same request then succeeds under a leader of the previous release.
+async fn lead_older_nodes(
+    stage: &mut Stage,
+    index: usize,
+    agent: Option<&FormerAgent>,
+) -> anyhow::Result<()> {
+    let blueprint = &stage.alliance.blueprint;
+    let request =
+        Orders::new(blueprint.seed, index, blueprint.start_s, &format!("upgrade-{index}")).request();
+    let buyer = stage.cluster.client(&format!("buyer:{}", command::BUYER), index)?;
+
+    lead(stage, index).await?;
+    is_told_to_retry(&buyer.at(&stage.cluster.endpoints()[index])?, &request).await?;
+    stage.serves(index).await?;
+    take_snapshot(&stage.operator_at(index)?).await?;
+    if let Some(agent) = agent {
+        agent.reports(stage).await?;
+    }
+
+    lead(stage, LAST).await?;
+    let answer =
+        buyer.book(request.clone()).await.map_err(|error| broken(format!("the retry failed: {error}")))?;
+    stage.book().ledger.booked(command::BUYER, request, &answer.booking.unwrap_or_default());
+    stage.answers_after(Instant::now()).await?;
+    Ok(())
+}
+
+/// Breaks unless the booking fails as unavailable because of the upgrade.
+async fn is_told_to_retry(buyer: &Client, request: &BookRequest) -> anyhow::Result<()> {
+    let (buyer, began) = (buyer.with_attempts(1)?, Instant::now());
+    loop {
+        let Err(error) = buyer.book(request.clone()).await else {
+            return Err(broken("an upgraded leader took a booking in the previous format"));
+        };
+        if error.kind == ErrorKind::Unavailable && error.reason() == "UPGRADING" {
+            return Ok(());
+        }
+        if error.kind == ErrorKind::Refused || began.elapsed() > ANSWERS_WITHIN {
+            return Err(broken(format!("an upgraded leader did not tell a buyer to retry: {error}")));
+        }
+
+        // The new leader is not ready yet.
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
 }
 
 async fn take_snapshot(operator: &Client) -> anyhow::Result<()> {
@@ -147,7 +212,7 @@ pub(crate) async fn join(stage: &Stage, index: usize) -> anyhow::Result<()> {
         match stage.operator.add_node(request).await {
             Ok(_) => return Ok(()),
             // It is not up yet.
-            Err(error) if began.elapsed() > crate::stage::ANSWERS_WITHIN => {
+            Err(error) if began.elapsed() > ANSWERS_WITHIN => {
                 return Err(broken(format!("node {} could not be added: {error}", node.id)));
             }
             Err(_) => tokio::time::sleep(Duration::from_millis(100)).await,

@@ -2,7 +2,7 @@
 
 use crate::args::Args;
 use crate::check::Broken;
-use crate::scenarios::{SCENARIOS, Scenario};
+use crate::scenarios::{ROLLING_UPGRADE, SCENARIOS, Scenario};
 use crate::stage::{self, Account, Run};
 use crate::{exit, machine};
 use anyhow::{Context as _, ensure};
@@ -23,6 +23,10 @@ pub(crate) async fn run_all(args: &Args, folder: &Path) -> anyhow::Result<u8> {
 
     let mut codes = Vec::new();
     for scenario in chosen {
+        if scenario.name == ROLLING_UPGRADE && args.former.is_none() && args.only.is_none() {
+            println!("{ROLLING_UPGRADE} is skipped, because --former is not given");
+            continue;
+        }
         codes.push(run_one(scenario, args, &folder.join(scenario.name)).await);
     }
 

@@ -20,6 +20,9 @@ pub(crate) struct Scenario {
     pub(crate) play: Play,
 }
 
+/// The scenario that needs `--former`.
+pub(crate) const ROLLING_UPGRADE: &str = "rolling-upgrade";
+
 const SERVED: &str = "a client is served within 10 s of the fault, and again of its end; all nodes catch up within 30 s, \
     and by then every buyer has been served; a returning node does not depose the current leader";
 
@@ -151,11 +154,11 @@ pub(crate) const SCENARIOS: [Scenario; 19] = [
         play: |run| Box::pin(operate::rolling_restart(run)),
     },
     Scenario {
-        name: "rolling-upgrade",
+        name: ROLLING_UPGRADE,
         does: "every node in turn is stopped and started in the current version, which then leads the nodes of the previous \
              one",
-        holds: "the format of log and snapshots rises when the last node is upgraded, and not before; then every \
-             drawing survives the loss of any one node",
+        holds: "the format rises when the last node is upgraded, and not before. Until then, an upgraded leader serves reads, \
+             takes reports and tells buyers to retry. Afterwards, every drawing survives the loss of any one node",
         rounds: 1,
         prerequisites: &[],
         play: |run| Box::pin(operate::rolling_upgrade(run)),

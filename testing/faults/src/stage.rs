@@ -327,7 +327,7 @@ impl Stage {
     }
 
     /// Breaks unless a node answers a fresh read soon: clients go elsewhere, and would not notice.
-    async fn serves(&self, index: usize) -> anyhow::Result<()> {
+    pub(crate) async fn serves(&self, index: usize) -> anyhow::Result<()> {
         let began = Instant::now();
         while self.book().newest().is_some() && !self.reads_freshly(index, READ_PATIENCE).await? {
             if began.elapsed() > ANSWERS_WITHIN {

@@ -15,7 +15,7 @@ mod vat;
 
 use crate::harness::*;
 use crate::http::*;
-use millpool_cli::{Surroundings, connection::Environment, parse::Clock};
+use millpool_cli::{Clock, Surroundings, connection::Environment};
 use millpool_proto::v1;
 use serde_json::{Value, json};
 
@@ -129,6 +129,7 @@ impl Books {
             environment: Environment { token: Some(token.to_owned()), ..Default::default() },
             terminal: None,
             interrupted: Box::pin(std::future::pending()),
+            follows_simulated_clock: false,
         };
         let exited = millpool_cli::run(words.collect(), around).await;
         let [output, errors] = [output, errors].map(|bytes| String::from_utf8(bytes).unwrap());

@@ -17,7 +17,7 @@ async fn a_month_is_corrected_closed_paid_and_disputed() {
     );
     // 270.00 less 31.06 of VAT and 7.16 of fee, which is rounded down.
     let transfers = ["Buyer bo Alliance bo 605.00", "Alliance Member beta", "231.78"];
-    shows(&books.ok(OPERATOR, "billing preview").await, &transfers);
+    shows(&books.ok(OPERATOR, "billing settlement").await, &transfers);
     shows(&books.close().await, &transfers);
     let january = books.json(OPERATOR, "statement --month 2027-01 --buyer bo").await;
     assert_eq!((&january["total_fen"], &january["provisional"]), (&json!(60_500), &json!(false)));

@@ -8,8 +8,8 @@ use std::fs;
 use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
 
-async fn start(more: &[(&str, &str)]) -> (Cluster, Http) {
-    let cluster = Cluster::with(3, &[&[("optimise-for-ms", "0"), ("drawings", "")], more].concat()).await;
+async fn start() -> (Cluster, Http) {
+    let cluster = Cluster::with(3, &[("optimise-for-ms", "0"), ("drawings", "")]).await;
     found_alliance(&cluster.operator(0)).await;
     let buyer = Http::of(&cluster, 0).token("buyer:bo");
     (cluster, buyer)
@@ -37,7 +37,7 @@ fn block(cluster: &Cluster, node: usize) {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_drawing_survives_the_node_that_took_it() {
     const BYTES: usize = 6 << 20;
-    let (mut cluster, buyer) = start(&[]).await;
+    let (mut cluster, buyer) = start().await;
     let drawing = upload(&buyer, BYTES).await.ok();
     cluster.kill(0);
     assert!([1, 2].iter().any(|node| file(&cluster, *node, &drawing).exists()));
@@ -57,7 +57,7 @@ async fn a_drawing_survives_the_node_that_took_it() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_upload_without_a_second_copy_is_refused_with_its_cause() {
-    let (mut cluster, buyer) = start(&[]).await;
+    let (mut cluster, buyer) = start().await;
     block(&cluster, 1);
     cluster.kill(2);
     cluster.leader().await;
@@ -76,21 +76,24 @@ async fn an_upload_without_a_second_copy_is_refused_with_its_cause() {
     assert!(file(&cluster, 1, &drawing).exists());
 }
 
+/// Before format 18, only the node that received a drawing stored it.
 #[tokio::test(flavor = "multi_thread")]
-async fn drawings_from_before_format_18_are_carried_over() {
-    let (mut cluster, buyer) = start(&[("format-max", "17")]).await;
+async fn a_drawing_that_one_node_has_is_copied_with_its_time() {
+    let (mut cluster, buyer) = start().await;
     let drawing = upload(&buyer, 70_000).await.ok();
-    assert!([1, 2].iter().all(|node| !file(&cluster, *node, &drawing).exists()));
     book(&buyer.at(&cluster, 1), &drawing, 0).await.ok();
-    assert!(buyer.at(&cluster, 2).get(&path_of(&drawing)).await.bytes == pdf(70_000));
+    for node in 0..3 {
+        arrives(&cluster, node, &drawing, 70_000).await;
+    }
+
+    (0..3).for_each(|node| cluster.kill(node));
+    for node in [1, 2] {
+        fs::remove_file(file(&cluster, node, &drawing)).unwrap();
+    }
     let long_ago = SystemTime::UNIX_EPOCH + Duration::from_secs(1_700_000_000);
     fs::File::open(file(&cluster, 0, &drawing)).unwrap().set_modified(long_ago).unwrap();
 
-    cluster.set("format-max", "18");
-    for node in 0..3 {
-        cluster.kill(node);
-        cluster.start_node(node);
-    }
+    (0..3).for_each(|node| cluster.start_node(node));
     for node in [1, 2] {
         arrives(&cluster, node, &drawing, 70_000).await;
         let age = async || file(&cluster, node, &drawing).metadata().ok()?.modified().ok();
@@ -101,7 +104,7 @@ async fn drawings_from_before_format_18_are_carried_over() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_damaged_copy_is_replaced_and_never_spreads() {
-    let (mut cluster, buyer) = start(&[]).await;
+    let (mut cluster, buyer) = start().await;
     let drawing = upload(&buyer, 1000).await.ok();
     book(&buyer, &drawing, 0).await.ok();
     for node in 0..3 {
@@ -126,7 +129,7 @@ async fn a_damaged_copy_is_replaced_and_never_spreads() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_damaged_drawing_is_replaced_without_a_download() {
-    let (mut cluster, buyer) = start(&[]).await;
+    let (mut cluster, buyer) = start().await;
     let drawing = upload(&buyer, 1000).await.ok();
 
     cluster.kill(0);

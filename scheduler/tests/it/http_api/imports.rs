@@ -17,13 +17,14 @@ async fn millpool(cluster: &Cluster, token: &str, words: &[&str]) -> (u8, Value)
     let around = millpool_cli::Surroundings {
         answers: &mut answers,
         notices: &mut notices,
-        clock: millpool_cli::parse::Clock { now: jiff::Timestamp::now(), zone: jiff::tz::TimeZone::UTC },
+        clock: millpool_cli::Clock { now: jiff::Timestamp::now(), zone: jiff::tz::TimeZone::UTC },
         environment: millpool_cli::connection::Environment {
             token: Some(token.to_owned()),
             ..Default::default()
         },
         terminal: None,
         interrupted: Box::pin(std::future::pending()),
+        follows_simulated_clock: false,
     };
     let code = millpool_cli::run(words.into_iter().map(str::to_owned).collect(), around).await;
     (

@@ -1,7 +1,7 @@
 //! `millpool own`, `dispatch` and `report` against real coordinators.
 
 use super::*;
-use millpool_cli::{Surroundings, connection::Environment, parse::Clock};
+use millpool_cli::{Clock, Surroundings, connection::Environment};
 use serde_json::Value;
 use std::io::{self, Write};
 
@@ -16,6 +16,7 @@ async fn millpool(port: u16, line: &str, notices: &mut (dyn Write + Send)) -> (u
         environment: Environment { token: Some("member:acme".into()), ..Default::default() },
         terminal: None,
         interrupted: Box::pin(std::future::pending()),
+        follows_simulated_clock: false,
     };
     let words =
         line.split(' ').map(|word| if word.starts_with('/') { word.into() } else { word.replace('_', " ") });

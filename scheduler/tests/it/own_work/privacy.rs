@@ -5,7 +5,7 @@ use crate::agents::Agent;
 use crate::http::{Http, order_json};
 use crate::webhooks;
 use millpool_proto::{encoded::EncodedCodec, path};
-use millpool_scheduler::api::{OPERATIONS, SCHEMA};
+use millpool_scheduler_service::api::{OPERATIONS, SCHEMA};
 use prost::Message as _;
 use prost_reflect::DynamicMessage;
 use serde_json::{Value, json};

@@ -90,15 +90,3 @@ async fn a_company_sees_an_error_code_and_loses_nothing() {
     let text = refused.json().to_string();
     assert!(text.contains(PATH) && !text.contains("HIDDEN"), "{text}");
 }
-
-#[tokio::test(flavor = "multi_thread")]
-async fn the_kind_waits_until_every_node_knows_it() {
-    let ((_, host), cluster) = (robots().await, Cluster::with(1, &[("format-max", "17")]).await);
-    let channel =
-        json!({ "name": "a", "kind": "CHANNEL_KIND_WECOM", "target": format!("http://{host}{PATH}open") });
-    let (_, buyer) = found(&cluster, &[format!("http://{host}")], json!([channel])).await;
-    let mut settings = company(&buyer).await;
-    assert_eq!(settings["channels"][0]["kind"], "CHANNEL_KIND_WECOM");
-    settings["channels"][0]["kind"] = "CHANNEL_KIND_FEISHU".into();
-    assert!(put(&buyer, &settings).await.json().to_string().contains("needs storage format 18"));
-}

@@ -8,6 +8,7 @@ mod format_16;
 mod format_17;
 mod format_18;
 mod format_19;
+mod format_20;
 mod listing;
 
 use millpool_demo::clock::wall_ms;

@@ -76,7 +76,7 @@ impl Office {
     /// Imports an export, which must raise no question.
     pub async fn import(&self, file: &[u8]) {
         let review = self.read(file).await;
-        let problems: Vec<_> = review.problems.iter().map(|found| found.problem.to_string()).collect();
+        let problems: Vec<_> = review.problems.iter().map(ToString::to_string).collect();
         let import = review.content.unwrap_or_else(|| panic!("{problems:#?}"));
 
         self.commit(import.change.unwrap()).await;
