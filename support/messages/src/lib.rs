@@ -16,7 +16,6 @@ mod convert;
 mod message;
 mod metadata;
 mod printable;
-mod sentences;
 
 use workspace_hack as _;
 
