@@ -265,7 +265,7 @@ pub enum Command {
     },
     /// Change a member's own work.
     OwnEdit(Arc<Edit>),
-    /// Replace the policy together with its switches.
+    /// Replace the policy together with its switches. Only in formats 18 to 20.
     PolicyChange(Arc<PolicyChange>),
     /// Replace the holidays of the alliance or a buyer.
     PutHolidays(Arc<PutHolidays>),

@@ -12,6 +12,7 @@ use crate::capacity::registry::Machine;
 use crate::capacity::registry::Role;
 use crate::command::{Caller, Move};
 use crate::command::{Command, Entry};
+use crate::fulfilment::PolicySwitches;
 use crate::ledger::{Account, Body, Dispute, Rates, Slot, Source, Totals};
 use crate::orders::agreement::AgreedRate;
 use crate::orders::agreement::Line;
@@ -210,9 +211,14 @@ impl State {
         self.awaits_buyer(id) || self.may_end_work(id)
     }
 
-    /// Whether new bookings follow the rules for fair outcomes.
-    pub(crate) fn ask_has_fair_policy(&self) -> bool {
-        self.policy.fulfilment.is_some() && self.policy_extension().fair_outcomes
+    /// The switches of a policy before format 21.
+    pub(crate) fn ask_policy_switches(&self) -> PolicySwitches {
+        self.policy_switches()
+    }
+
+    /// What a job's one-off cost has been charged.
+    pub(crate) fn ask_charged_one_off_fen(&self, lot: BookingId, job: u32) -> i64 {
+        self.traveller(lot).and_then(|t| t.job(job)).map_or(0, |job| job.one_off_charged_fen)
     }
 
     /// Whether an amendment can change only where a booking's parts go.
@@ -233,11 +239,6 @@ impl State {
     /// How often a machine breaks down, if that is learned.
     pub(crate) fn ask_breakdowns(&self, machine: &MachineId) -> Option<Breakdowns> {
         self.breakdowns_of(machine)
-    }
-
-    /// The most that overtime to save one booking's promise may cost.
-    pub(crate) fn ask_overtime_limit_fen(&self) -> i64 {
-        self.policy_extension().overtime_limit_fen.into()
     }
 
     /// Who is behind a lot's delay, and so bears overtime on the machine that is `selling` it.

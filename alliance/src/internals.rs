@@ -39,6 +39,13 @@ pub fn release(state: &mut State, id: &BookingId, status: Status) {
     state.release(id, status);
 }
 
+pub fn settle_all(state: &mut State) {
+    let billed: Vec<BookingId> = state.ledger.bills().iter().map(|(id, _)| *id).collect();
+    billed.iter().for_each(|id| state.settle_now(*id));
+    state.touch_travellers(&billed);
+    state.reconcile_travellers();
+}
+
 pub fn log(state: &mut State, body: Body) {
     state.log(body);
 }

@@ -7,6 +7,7 @@ use crate::base::id::{BookingId, MachineId, MemberId, OfferId, PlantId, Principa
 use crate::base::refusal::Refusal;
 use crate::base::window::{Window, Windows};
 use crate::capacity::offer::Offer;
+use crate::capacity::operating_rules::Rules;
 use crate::capacity::registry::{Machine, MachineClass, Member, Plant, Policy, PowerModel, Role, Size};
 use crate::command::{
     Caller, Command, Entry, Event, Happening, Move, Outcome, PlanFigures, PlanKind, Reply, Request,
@@ -148,9 +149,17 @@ pub fn terms(objective: Objective) -> Terms {
     Terms { objective, promised_by: None, price_max_fen: None }
 }
 
-/// The policy of most tests: no lead, no slack, frozen for two hours.
+/// The policy of most tests: no lead, no reserve, frozen for two hours. It plans by the stated times, and buys no overtime.
 pub fn policy() -> Policy {
-    Policy { lead_s: 0, promise_slack_s: 0, ..Policy::default() }
+    let rules = Rules {
+        service_level_bp: 0,
+        learn_times: false,
+        own_work_breaks_setup: false,
+        assumed_power_w: 0,
+        overtime_limit_fen: 0,
+        ..Rules::recommended()
+    };
+    Policy { lead_s: 0, promise_slack_s: 0, fulfilment: Some(rules.into()), ..Policy::default() }
 }
 
 pub fn move_to(booking: &str, operation: u32, machine: &str, start: i64) -> Move {
@@ -163,7 +172,7 @@ pub struct Alliance {
     pub state: State,
     pub now: i64,
     pub revision: u64,
-    events: std::collections::BTreeMap<PlantId, u64>,
+    pub events: std::collections::BTreeMap<PlantId, u64>,
 }
 
 impl Alliance {

@@ -5,7 +5,7 @@
 //! What applies without a feature is in its subject's `legacy` module, unless it is one expression.
 //!
 //! A new rule applies to every booking that it can apply to, from the entry that raises the
-//! format. It adds no regime and no policy switch.
+//! format. It adds no policy switch.
 
 use crate::base::format::Format;
 use crate::base::injected::is_gate_inverted;
@@ -216,6 +216,8 @@ features! {
     }
 
     V21 {
+        /// Every booking, hold and slot follows the same rules, which the policy cannot turn off.
+        OneRuleSet,
         /// Every command and table has its own place in entries and snapshots. Before, some travelled as documents.
         FlatLayout,
         /// A Feishu channel has its own kind. Before, its URL told.

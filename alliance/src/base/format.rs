@@ -45,6 +45,11 @@ impl Format {
         Some(Format(number)).filter(|format| *format == Self::UNTOLD || Self::ALL.contains(format))
     }
 
+    /// The format before this one.
+    pub(crate) fn previous(self) -> Format {
+        Format(self.0 - 1)
+    }
+
     /// Its number, as it stands in entries and snapshots.
     pub fn number(self) -> u32 {
         self.0

@@ -11,6 +11,7 @@ use std::sync::Arc;
 impl State {
     /// The key of a new offer, whose id no other offer of the alliance may have.
     pub(super) fn alliance_wide_offer_key(&self, offer: &Offer) -> Result<OfferId, Refusal> {
+        self.assert_replay();
         if self.offers().get(&offer.id).is_some() {
             let accepted = msg!("accepted-new-offer-id", "an id that no offer has");
             return Err(Refusal::of_field(Reason::AlreadyExists, "offer.id", &offer.id, accepted));

@@ -430,6 +430,8 @@ impl State {
         }
         if policy.fulfilment.is_some() {
             self.require(Feature::Fulfilment, "policy.fulfilment")?;
+        } else if self.has(Feature::OneRuleSet) {
+            return Err(super::operating_rules::rules_are_fixed());
         }
         if self.policy.revision != expected {
             return Err(mismatch("policy", self.policy.revision, expected));

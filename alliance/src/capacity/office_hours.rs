@@ -91,9 +91,9 @@ impl State {
         at
     }
 
-    /// The rules for travellers: the policy's, or the recommended ones after those were turned off.
+    /// The policy's rules for jobs, transfers and quality.
     pub fn fulfilment_rules(&self) -> &Rules {
-        static RECOMMENDED: LazyLock<Rules> = LazyLock::new(Rules::recommended);
-        self.policy.fulfilment.as_deref().unwrap_or_else(|| &RECOMMENDED)
+        static EARLIER: LazyLock<Rules> = LazyLock::new(Rules::of_format_17);
+        self.policy.fulfilment.as_deref().unwrap_or_else(|| &EARLIER)
     }
 }

@@ -18,7 +18,7 @@ pub struct Position {
 /// The policy's rules for jobs, transfers and quality.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Rules {
-    /// Always true in a policy, which has no rules while they are off.
+    /// Always true.
     pub enabled: bool,
     /// Working days per week, counted from Monday, 1 to 7.
     pub workdays: u32,
@@ -67,6 +67,8 @@ pub struct Rules {
     pub grid_origin: Position,
     /// The origins that companies' webhooks may have.
     pub webhook_origins: Vec<String>,
+    /// The most that overtime to save one booking's promise may cost, fen; 0 buys none.
+    pub overtime_limit_fen: u32,
 }
 
 impl Position {
@@ -87,8 +89,15 @@ impl Position {
 }
 
 impl Rules {
-    /// The recommended preset. Bookings that outlive the policy's rules follow it, so its values are part of format 17.
+    /// The recommended values. The raise to format 21 gives them to a policy without rules, so they are part of it.
     pub fn recommended() -> Rules {
+        let mut rules = Rules { overtime_limit_fen: 50_000, ..Rules::of_format_17() };
+        rules.webhook_origins.push("https://open.feishu.cn".into());
+        rules
+    }
+
+    /// What travellers followed while an earlier format's policy had no rules.
+    pub fn of_format_17() -> Rules {
         Rules {
             enabled: true,
             workdays: 5,
@@ -114,6 +123,7 @@ impl Rules {
             assumed_power_w: 15_000,
             grid_origin: Position { latitude_e6: 29_563_000, longitude_e6: 106_551_000 },
             webhook_origins: vec!["https://qyapi.weixin.qq.com".into(), "https://oapi.dingtalk.com".into()],
+            overtime_limit_fen: 0,
         }
     }
 
@@ -144,6 +154,7 @@ impl Rules {
                 9990,
             ),
             ("time_spread_bp", self.time_spread_bp, 0, 10_000),
+            ("overtime_limit_fen", self.overtime_limit_fen, 0, 10_000_000),
             ("assumed_power_w", self.assumed_power_w, 0, 1_000_000),
         ] {
             within(
@@ -162,6 +173,15 @@ impl Rules {
             msg!("accepted-webhook-origin", "https://HOST or http://HOST, with an optional port and no path");
         Err(Refusal::of_field(Reason::InvalidField, "policy.fulfilment.webhook_origins", wrong, accepted))
     }
+}
+
+/// The refusal of a policy that turns rules off.
+pub fn rules_are_fixed() -> Refusal {
+    let accepted = msg!(
+        "accepted-rules-on",
+        "the fulfilment rules with their settings; they apply to every booking, and cannot be turned off"
+    );
+    Refusal::of_field(Reason::InvalidField, "policy.fulfilment", "off", accepted)
 }
 
 fn is_origin(text: &str) -> bool {

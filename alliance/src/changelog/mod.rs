@@ -304,9 +304,9 @@ impl State {
                 _ => self.other_change(entry, records),
             },
             Command::PolicyChange(change) => {
-                let facts = Facts::of("fair_outcomes", change.extension.fair_outcomes)
-                    .and("adaptive_reserves", change.extension.adaptive_reserves)
-                    .and("overtime_limit_fen", change.extension.overtime_limit_fen);
+                let facts = Facts::of("fair_outcomes", change.switches.fair_outcomes)
+                    .and("adaptive_reserves", change.switches.adaptive_reserves)
+                    .and("overtime_limit_fen", change.switches.overtime_limit_fen);
                 records.step("put-policy", "", None, facts)
             }
             Command::Planning(command) => {

@@ -23,7 +23,7 @@ mod transfer;
 mod traveller;
 mod waypoint;
 
-pub use crate::capacity::operating_rules::{Position, Rules};
+pub use crate::capacity::operating_rules::{Position, Rules, rules_are_fixed};
 pub use crate::ledger::payout::Payout;
 pub use crate::orders::options::{BookedAnswer, Handover, HourlySlot, MaterialSupply, OrderOptions};
 pub use action::{Action, Todo, TodoKind};
@@ -39,7 +39,7 @@ pub use outcome_record::{
 };
 pub use outcome_tables::OutcomeImage;
 pub(crate) use outcome_tables::{OutcomeTables, Stored as StoredOutcomes};
-pub use policy_switches::{PolicyChange, PolicyExtension};
+pub use policy_switches::{PolicyChange, PolicySwitches};
 #[cfg(feature = "planted")]
 pub(crate) use rules::faults;
 pub use rules::{OrderStage, Party, PlantRecord, Whereabouts};

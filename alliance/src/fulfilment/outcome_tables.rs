@@ -1,7 +1,7 @@
 //! The fulfilment tables of format 18.
 
 use super::outcome_record::OutcomeRecord;
-use super::policy_switches::PolicyExtension;
+use super::policy_switches::PolicySwitches;
 use crate::base::declare::tables;
 use crate::base::id::BookingId;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ tables! {
         /// Outcome records.
         records: Table<BookingId, Arc<OutcomeRecord>> = key(|row| row.booking),
         /// The policy's extension, unless it is the default.
-        policy: Table<u8, PolicyExtension> = single(POLICY),
+        policy: Table<u8, PolicySwitches> = single(POLICY),
     }
 }
 

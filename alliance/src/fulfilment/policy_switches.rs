@@ -1,10 +1,10 @@
-//! The policy's switches.
+//! The policy's switches in formats 18 to 20, for replaying their logs.
 
 use crate::capacity::registry::Policy;
 
-/// The policy's fields of format 18 and later. The default is the behaviour of format 17.
+/// The switches. The default is the behaviour of format 17.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
-pub struct PolicyExtension {
+pub struct PolicySwitches {
     /// New bookings follow the rules for fair outcomes.
     pub fair_outcomes: bool,
     /// Reserves follow the measured tail, breakdowns, and the promises kept and missed.
@@ -13,20 +13,13 @@ pub struct PolicyExtension {
     pub overtime_limit_fen: u32,
 }
 
-impl PolicyExtension {
-    /// The values of the recommended preset.
-    pub fn recommended() -> PolicyExtension {
-        PolicyExtension { fair_outcomes: true, adaptive_reserves: true, overtime_limit_fen: 50_000 }
-    }
-}
-
-/// Replaces the policy together with its extension.
+/// Replaces the policy together with its switches.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PolicyChange {
-    /// The released fields.
+    /// The policy.
     pub policy: Policy,
-    /// The others.
-    pub extension: PolicyExtension,
+    /// Its switches.
+    pub switches: PolicySwitches,
     /// The revision that it replaces.
     pub expected_revision: u64,
 }

@@ -20,7 +20,7 @@ const POOL_SAMPLES_MIN: usize = 3;
 impl State {
     /// Updates every series after an operation was finished, its time corrected, or its finish withdrawn.
     pub(crate) fn observe_times(&mut self, id: BookingId, operation: u32) {
-        let Some(lot) = self.bookings().get(&id).filter(|_| self.policy.fulfilment.is_some()).cloned() else {
+        let Some(lot) = self.bookings().get(&id).filter(|_| self.has_fulfilment_rules()).cloned() else {
             return;
         };
         let (k, order, buyer) = (operation as usize, &lot.order, lot.buyer.as_str());

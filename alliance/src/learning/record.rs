@@ -52,7 +52,7 @@ impl State {
 
     /// Follows the promises of the bookings that an entry has changed. Those numbered above `known` are new.
     pub(crate) fn record_promises(&mut self, known: u64) {
-        let takes_new = self.policy.fulfilment.is_some();
+        let takes_new = self.has_fulfilment_rules();
         let is_followed = |id: &BookingId| {
             id.lot() == 0 && (takes_new && id.number() > known || self.learning.promises.get(id).is_some())
         };

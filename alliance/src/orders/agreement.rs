@@ -1,4 +1,4 @@
-//! What a buyer and the pool have agreed for a booking. Since format 19; earlier bookings have no record, and keep their rules.
+//! What a buyer and the pool have agreed for a booking.
 
 mod fixed;
 mod fixed_rules;
@@ -31,12 +31,14 @@ pub struct Agreement {
     pub rates: Vec<AgreedRate>,
     /// What the price includes besides machining.
     pub supplies: Supplies,
-    /// Its price. None if it was booked without fair outcomes.
+    /// Its price. None if its bill was final before format 21, and had no lines.
     pub price_lines: Option<Arc<PriceLines>>,
     /// The shared deliveries whose minimum its price includes.
     pub deliveries: Vec<SharedDelivery>,
     /// The other bookings whose deliveries it has joined.
     pub delivered_with: Vec<BookingId>,
+    /// Its promise is for when the parts can leave, although its price includes delivery. Releases before 0.3.0 promised that.
+    pub is_ex_works: bool,
 }
 
 /// One trip for several orders of a purchase.
@@ -76,6 +78,7 @@ impl Agreement {
             price_lines: None,
             deliveries: Vec::new(),
             delivered_with: Vec::new(),
+            is_ex_works: false,
         }
     }
 

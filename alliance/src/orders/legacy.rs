@@ -7,6 +7,7 @@ use crate::state::State;
 impl State {
     /// Ends a cancelled lot's running operations as if they had never started.
     pub(super) fn discard_running_work(&mut self, lot: &Booking) {
+        self.assert_replay();
         let running = self.running_operations(lot);
 
         let mut booking = lot.clone();

@@ -52,7 +52,7 @@ impl State {
 
     /// What overtime to save a lot's promise may still cost others; None if it gets none. A buyer's own delay is not made up for.
     fn others_budget_fen(&self, lot: &Booking) -> Option<i64> {
-        let limit_fen = Some(self.ask_overtime_limit_fen()).filter(|fen| *fen > 0)?;
+        let limit_fen = Some(self.overtime_limit_fen()).filter(|fen| *fen > 0)?;
         let spent_fen: i64 = self
             .overtime_of(lot.id)
             .iter()

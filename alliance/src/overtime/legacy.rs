@@ -7,6 +7,7 @@ use crate::state::State;
 impl State {
     /// A call is paid when its lot closes, and any lateness counts as a miss.
     pub(super) fn reconcile_call_without_lines(&self, lot: &Booking, call: &mut Call, is_used: bool) {
+        self.assert_replay();
         let is_late = lot.status == Status::Completed && lot.lateness_s() > Some(0);
 
         call.payer = self.present_payer(lot, call, is_used, is_late);

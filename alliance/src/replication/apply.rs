@@ -3,6 +3,7 @@
 use crate::base::features::Feature;
 use crate::base::refusal::{Refusal, text};
 use crate::base::window::LATEST;
+use crate::capacity::operating_rules::rules_are_fixed;
 use crate::command::{Caller, Changes, Command, Entry, Outcome, Reply};
 use crate::fulfilment::Fulfil;
 use crate::ledger::Actor;
@@ -187,6 +188,7 @@ impl State {
             Command::PutHolidays(command) => self.put_holidays(caller, &command),
             Command::PutVatProfile(command) => self.put_vat_profile(caller, &command),
             Command::ExtendSlot(request) => self.extend_slot(caller, &request),
+            Command::PolicyChange(_) if self.has(Feature::OneRuleSet) => Err(rules_are_fixed()),
             Command::PolicyChange(change) => self.change_policy(&change),
             Command::LendOvertime(lent) => self.lend_overtime(caller, &lent),
             Command::ChangePlan(change) => self.apply_plan_change(caller, &change),

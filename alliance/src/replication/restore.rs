@@ -1,6 +1,5 @@
 //! Rules for restoring a state.
 
-use crate::base::features::Feature;
 use crate::base::format::Format;
 use crate::base::restoration::*;
 use crate::ledger::Body;
@@ -25,24 +24,17 @@ impl State {
             reason: reason.to_owned(),
         };
         self.restorations.push(restoration.clone());
-        let had_ledger = self.has(Feature::Ledger);
         let too_many = self.restorations.len().saturating_sub(RESTORATIONS_MAX);
         self.restorations.drain(..too_many);
         self.revision = revision_restored(self.revision, at);
         self.bookings_given = above(self.bookings_given + BOOKINGS_SKIPPED, at, BOOKINGS_A_SECOND);
         self.sessions_given = above(self.sessions_given + SESSIONS_SKIPPED, at, BOOKINGS_A_SECOND);
         self.close_all_sessions(&msg!("session-alliance-restored", "the alliance was restored"));
-        (self.format, self.format_since) = (Format::NEWEST, self.revision);
-        self.resolve_materials();
+        self.migrate_to(Format::NEWEST);
         self.own.skip_numbers();
         self.fall_silent();
         self.ledger.fork(cluster);
         self.log(Body::Restoration(Arc::new(restoration)));
-        if !had_ledger {
-            self.begin_ledger();
-        }
-        self.repair_own_plans();
-        self.migrate_feishu_channels();
         self.keep();
         self
     }

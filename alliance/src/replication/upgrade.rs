@@ -1,11 +1,13 @@
-//! Format gates, and raising the format.
+//! Raising the format, and migrating the state to it.
 
 use crate::base::features::Feature;
 use crate::base::format::Format;
+use crate::base::id::BookingId;
 use crate::base::refusal::{Reason, Refusal};
 use crate::command::Reply;
 use crate::state::State;
 use millpool_messages::msg;
+use std::collections::BTreeSet;
 
 impl State {
     /// Goes on to a newer format. It never goes back: what is written could not be read.
@@ -18,8 +20,27 @@ impl State {
             );
             return Err(Refusal::of_field(Reason::InvalidField, "format", to, accepted));
         }
-        let from = self.format;
-        (self.format, self.format_since) = (to, self.revision);
+
+        self.migrate_to(to);
+        Ok(Reply::Done)
+    }
+
+    pub(super) fn migrate_to(&mut self, to: Format) {
+        let unified = Feature::OneRuleSet.since();
+        self.format_since = self.revision;
+
+        // The earlier migrations need the earlier rules.
+        if self.format < unified {
+            self.migrate_earlier(to.min(unified.previous()));
+        }
+        if self.format < unified && unified <= to {
+            self.unify_rules(unified);
+        }
+        self.format = to;
+    }
+
+    fn migrate_earlier(&mut self, to: Format) {
+        let from = std::mem::replace(&mut self.format, to);
         self.resolve_materials();
 
         if to.adds(Feature::PlantCalendars, from) {
@@ -34,10 +55,30 @@ impl State {
         if to.adds(Feature::OwnAssumedProgress, from) {
             self.repair_own_plans();
         }
-        if to.adds(Feature::FeishuKind, from) {
-            self.migrate_feishu_channels();
+    }
+
+    /// Gives the policy, and every booking that can still change, the records of the one rule set.
+    /// It moves no money and keeps every promise.
+    fn unify_rules(&mut self, to: Format) {
+        let billed = self.ledger.bills().iter().map(|(id, _)| *id);
+        let live: BTreeSet<BookingId> = billed.chain(self.travellers().values().map(|t| t.booking)).collect();
+        let outdated: Vec<BookingId> = live.into_iter().filter(|id| !self.has_all_records(*id)).collect();
+        let without_lines: Vec<BookingId> =
+            outdated.iter().copied().filter(|id| self.price_lines(*id).is_none()).collect();
+
+        for id in &without_lines {
+            self.separate_supplies(*id);
+            self.migrate_agreement(*id);
         }
 
-        Ok(Reply::Done)
+        self.format = to;
+        self.migrate_policy();
+        self.migrate_feishu_channels();
+        without_lines.into_iter().for_each(|id| self.migrate_bill(id));
+        outdated.into_iter().for_each(|id| self.migrate_traveller(id));
+    }
+
+    fn has_all_records(&self, id: BookingId) -> bool {
+        self.outcome_record(id).is_some() && self.price_lines(id).is_some()
     }
 }

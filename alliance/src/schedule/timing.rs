@@ -12,7 +12,7 @@ impl State {
     /// tell where the pieces are.
     #[cfg_attr(feature = "planted", track_caller)]
     pub fn tracks_floor(&self) -> bool {
-        self.has(Feature::FloorTracking) && self.policy.fulfilment.is_some()
+        self.has(Feature::FloorTracking) && self.has_fulfilment_rules()
     }
 
     /// The trip of a part from one machine to another.

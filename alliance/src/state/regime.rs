@@ -1,18 +1,21 @@
-//! Which rules a booking follows.
+//! The rule sets of formats up to 20, for replaying their logs.
 //!
-//! Up to format 19, a booking kept the rules under which it was made, and its records show which
-//! those are. A pass or a command that has two forms matches the [`Regime`] where it begins, and
-//! calls the older form in `legacy`. A difference of one condition inside a shared pass is a
-//! [`BookingRule`]. Both lists are closed: a new rule is a `Feature`, and applies to every booking.
+//! There, the policy had switches, and a booking kept the rules under which it was made. A pass or a
+//! command that has two forms matches the [`Regime`], and calls the older form in `legacy`. A
+//! difference of one condition inside a shared pass is a [`BookingRule`].
+//!
+//! From format 21 on, every question in this file has today's answer. Each function in a `legacy`
+//! module asserts that the format is older.
 
 use super::State;
+use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::base::injected::is_gate_inverted;
 
 /// How a booking is fulfilled and billed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Regime {
-    /// Fair outcomes and price lines: every new order under the recommended policy.
+    /// Fair outcomes and price lines: every booking from format 21 on.
     Current,
     /// Price lines without fair outcomes: a hold, or one confirmed after they were turned off.
     LinesOnly,
@@ -105,9 +108,50 @@ booking_rules! {
 }
 
 impl State {
+    fn has_one_rule_set(&self) -> bool {
+        self.format >= Feature::OneRuleSet.since()
+    }
+
+    /// Begins every function in a `legacy` module.
+    pub(crate) fn assert_replay(&self) {
+        assert!(!self.has_one_rule_set(), "format {} has entered a rule of an earlier one", self.format);
+    }
+
+    /// Whether new bookings get travellers.
+    pub(crate) fn has_fulfilment_rules(&self) -> bool {
+        self.has_one_rule_set() || self.policy.fulfilment.is_some()
+    }
+
+    /// Whether new travellers get outcome records.
+    pub(crate) fn has_fair_outcomes(&self) -> bool {
+        self.has_one_rule_set() || self.ask_policy_switches().fair_outcomes
+    }
+
+    /// Whether new bookings get both.
+    pub(crate) fn has_fair_policy(&self) -> bool {
+        self.has_fulfilment_rules() && self.has_fair_outcomes()
+    }
+
+    /// Whether reserves follow the measured tail, breakdowns, and the promises kept and missed.
+    pub(crate) fn has_adaptive_reserves(&self) -> bool {
+        self.has_one_rule_set() || self.ask_policy_switches().adaptive_reserves
+    }
+
+    /// The most that overtime to save one booking's promise may cost.
+    pub fn overtime_limit_fen(&self) -> i64 {
+        match self.has_one_rule_set() {
+            true => self.fulfilment_rules().overtime_limit_fen.into(),
+            false => self.ask_policy_switches().overtime_limit_fen.into(),
+        }
+    }
+
     /// The regime of a lot's booking.
     #[cfg_attr(feature = "planted", track_caller)]
     pub(crate) fn regime(&self, lot: BookingId) -> Regime {
+        if self.has_one_rule_set() {
+            return Regime::Current;
+        }
+
         let is_inverted = is_gate_inverted();
         let is_fair = self.outcome_record(lot).is_some() != is_inverted;
         let has_lines = self.price_lines(lot).is_some() != is_inverted;
@@ -123,6 +167,6 @@ impl State {
     /// Whether a rule applies to a lot's booking.
     #[cfg_attr(feature = "planted", track_caller)]
     pub(crate) fn applies(&self, rule: BookingRule, lot: BookingId) -> bool {
-        rule.applies_to(self, lot) != is_gate_inverted()
+        self.has_one_rule_set() || rule.applies_to(self, lot) != is_gate_inverted()
     }
 }

@@ -1,4 +1,4 @@
-//! With delivery in the price, a promise is for the arrival of the parts. Since format 19.
+//! With delivery in the price, a promise is for the arrival of the parts.
 //!
 //! The trip takes the working time that the policy allows between a buyer and a plant.
 
@@ -13,7 +13,9 @@ impl State {
     pub fn promises_arrival(&self, order: &Order, lot: Option<BookingId>) -> bool {
         order.supplies.delivery
             && match lot.map(|id| self.regime(id)) {
-                Some(Regime::Current) => true,
+                Some(Regime::Current) => {
+                    !lot.and_then(|id| self.agreement(id)).is_some_and(|it| it.is_ex_works)
+                }
                 Some(Regime::FairOnly) => false,
                 Some(Regime::LinesOnly | Regime::Basic) | None => self.prices_by_lines(),
             }

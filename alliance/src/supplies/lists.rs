@@ -126,7 +126,7 @@ impl State {
         let (chosen, options) = (order.supplies, order.options.as_deref());
         let (field, accepted) = match () {
             () if !chosen.any() => return Ok(()),
-            () if !self.ask_has_fair_policy() => (
+            () if !self.has_fair_policy() => (
                 "order.supplies",
                 msg!("accepted-no-supplies", "none, until the operator turns on fair outcomes"),
             ),

@@ -13,7 +13,7 @@ use millpool_alliance::calendar::CalendarDay;
 use millpool_alliance::command::{Caller, Command};
 use millpool_alliance::details::Details;
 use millpool_alliance::format::Format;
-use millpool_alliance::fulfilment::{PolicyChange, PolicyExtension, Position, Rules};
+use millpool_alliance::fulfilment::{PolicyChange, PolicySwitches, Position, Rules};
 use millpool_alliance::holidays::{Holidays, PutHolidays};
 use millpool_alliance::id::{MemberId, PlantId};
 use millpool_alliance::internals::UNTOLD;
@@ -30,6 +30,11 @@ use millpool_alliance::state::State;
 use millpool_alliance::supplies::{PlantPrices, PriceList, SupplyRate};
 use std::collections::BTreeSet;
 use std::sync::Arc;
+
+/// One that every released format accepts.
+fn plain_policy() -> Policy {
+    Policy { fulfilment: None, ..policy() }
+}
 
 /// The formats whose rules can no longer change.
 const RELEASED: [Format; 8] =
@@ -373,12 +378,8 @@ fn the_price_indications_of_format_19_never_change() {
 
 #[test]
 fn the_defaults_of_format_18_never_change() {
-    let extension = State::default().policy_extension();
-    assert_eq!(extension, PolicyExtension::default());
-    assert_eq!(
-        (extension.fair_outcomes, extension.adaptive_reserves, extension.overtime_limit_fen),
-        (false, false, 0)
-    );
+    let switches = PolicySwitches { fair_outcomes: false, adaptive_reserves: false, overtime_limit_fen: 0 };
+    assert_eq!(PolicySwitches::default(), switches);
 
     let priorities = [Priority::Unspecified, Priority::Low, Priority::Normal, Priority::High];
     assert_eq!(priorities.map(Priority::weight), [4, 1, 4, 16]);
@@ -388,7 +389,7 @@ fn the_defaults_of_format_18_never_change() {
     assert!(source.contains(&without_spaces(shifts)), "the default shifts of own work");
 }
 
-/// Open travellers follow these rules after the operator has turned fulfilment off.
+/// Before format 21, open travellers follow these rules after the operator has turned fulfilment off.
 #[test]
 fn the_fallback_fulfilment_rules_never_change() {
     let rules = Rules {
@@ -416,6 +417,7 @@ fn the_fallback_fulfilment_rules_never_change() {
         assumed_power_w: 15_000,
         grid_origin: Position { latitude_e6: 29_563_000, longitude_e6: 106_551_000 },
         webhook_origins: vec!["https://qyapi.weixin.qq.com".into(), "https://oapi.dingtalk.com".into()],
+        overtime_limit_fen: 0,
     };
     assert_eq!(State::default().fulfilment_rules(), &rules);
 }
@@ -586,7 +588,7 @@ fn released_formats_accept_the_same_members_plants_and_policies() {
     let expected_revision = Alliance::mills(&["m1"]).state.policy().revision;
     check::<Policy>(
         &RELEASED,
-        policy(),
+        plain_policy(),
         |policy| Command::PutPolicy { policy, expected_revision },
         &[
             ("freeze_s", 0, 31 * DAY, |p, n| p.freeze_s = n),
@@ -610,7 +612,7 @@ fn released_formats_accept_the_same_members_plants_and_policies() {
     );
     check::<Policy>(
         SINCE_16,
-        policy(),
+        plain_policy(),
         |policy| Command::PutPolicy { policy, expected_revision },
         &[
             ("fee_bp", 0, 10_000, |p, n| p.commercial.terms.fee_bp = n as u32),
@@ -632,7 +634,7 @@ fn released_formats_accept_the_same_fulfilment_rules() {
     let expected_revision = Alliance::mills(&["m1"]).state.policy().revision;
     check::<Rules>(
         SINCE_17,
-        Rules { workday_start_s: 8 * 3600, ..Rules::recommended() },
+        Rules { workday_start_s: 8 * 3600, ..Rules::of_format_17() },
         |rules| Command::PutPolicy {
             policy: Policy { fulfilment: Some(rules.into()), ..policy() },
             expected_revision,
@@ -667,15 +669,15 @@ fn released_formats_accept_the_same_fulfilment_rules() {
 fn released_formats_accept_the_same_overtime() {
     let state = Alliance::mills(&["m1"]).state;
     let change = PolicyChange {
-        policy: policy(),
-        extension: PolicyExtension::default(),
+        policy: plain_policy(),
+        switches: PolicySwitches::default(),
         expected_revision: state.policy().revision,
     };
     check::<PolicyChange>(
         SINCE_18,
         change,
         |change| Command::PolicyChange(change.into()),
-        &[("overtime_limit_fen", 0, 10_000_000, |c, n| c.extension.overtime_limit_fen = n as u32)],
+        &[("overtime_limit_fen", 0, 10_000_000, |c, n| c.switches.overtime_limit_fen = n as u32)],
     );
 
     let zone = state.zone_offsets(&PlantId::trusted("ya-1"), MONDAY).unwrap();

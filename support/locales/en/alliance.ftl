@@ -189,4 +189,5 @@ session-window-ended = the order’s time on the machine has ended
 disturbance-no-good-piece = no piece was good
 accepted-last-operation = the pieces of order { $id } have moved on to operation { STEP($last) }; report the scrap there
 report-pieces-scrapped = the pieces of operation { STEP($operation) } of { $id } have since been scrapped; reload the dispatch list
+accepted-rules-on = keep the fulfilment rules on; they apply to every booking, and only their settings can change
 format-too-old = this needs storage format { COUNT($format) }, and the cluster still uses { COUNT($current) }; ask the operator to finish the upgrade

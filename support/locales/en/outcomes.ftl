@@ -8,7 +8,6 @@ amendment-address-only = { $id } is made. Only its order number, contact, delive
 count-already-remade = A remake replaces these pieces, so the count stands. Dispute a charge instead
 stop-all-finished = All { $arrived } pieces are finished. The plant reports the finish instead
 stop-count-disputed = The lot's count is disputed. Concede, or ask the operator to rule first
-step-needs-fair-outcomes = This step needs the rules for fair outcomes, which the operator turns on in the policy
 step-name = { TERM("step", $name) }
 step-instead = { $why }. Instead you can: { $steps }
 step-none-instead = { $why }. You have nothing to do here; your to-do list shows what is open

@@ -189,4 +189,5 @@ session-window-ended = 订单的加工时段已结束
 disturbance-no-good-piece = 没有合格件
 accepted-last-operation = 订单 { $id } 的工件已流转到工序 { STEP($last) }，请在该工序上报废
 report-pieces-scrapped = 订单 { $id } 工序 { STEP($operation) } 的工件此后已报废，请刷新派工单
+accepted-rules-on = 履约规则适用于所有订单，不能关闭，只能调整其中的设置
 format-too-old = 集群升级尚未完成（当前存储格式 { COUNT($current) }，需要 { COUNT($format) }），暂不支持此功能，请联系运营方完成升级

@@ -8,7 +8,6 @@ amendment-address-only = 订单 { $id } 已加工完成；发货前只能修改�
 count-already-remade = 这些零件已安排补做，数量不能再改；如有异议，请对费用发起申诉
 stop-all-finished = { $arrived } 件已全部加工完，应由工厂报完工
 stop-count-disputed = 该批次的数量仍有分歧，请先认可对方的数量，或请运营方裁定
-step-needs-fair-outcomes = 运营方在策略中启用公平处理规则后，才能进行此操作
 step-name = { TERM("step", $name) }
 step-instead = { $why }。现在可以：{ $steps }
 step-none-instead = { $why }。此事项目前无需您处理，其他事项请查看待办

@@ -99,7 +99,6 @@ pub(super) enum Denial {
     TooEarly,
     Closed,
     Ended,
-    BasicRules,
 }
 
 pub(super) fn require(holds: bool, denial: Denial) -> Result<(), Denial> {
@@ -132,13 +131,6 @@ impl Denial {
             Denial::Ended => (
                 Reason::WrongStatus,
                 msg!("step-job-ended", "this job has left the plant or was cancelled; see the timeline"),
-            ),
-            Denial::BasicRules => (
-                Reason::WrongStatus,
-                msg!(
-                    "step-needs-fair-outcomes",
-                    "this step needs the rules for fair outcomes, which the operator turns on in the policy"
-                ),
             ),
         };
         let name = |name: &String| msg!("step-name", "{name}", name);

@@ -43,12 +43,10 @@ impl State {
     pub(super) fn job_pay_fen(&self, job: &Job) -> Option<i64> {
         let fen: Option<i64> = match self.regime(job.lot) {
             // A one-off cost gets its line after its job.
-            Regime::Current | Regime::LinesOnly => Some(
-                self.job_lines(job)
-                    .filter(|line| line.kind != LineKind::OneOff)
-                    .map(|line| line.pay_fen)
-                    .sum(),
-            ),
+            Regime::Current | Regime::LinesOnly => {
+                let lines = self.job_lines(job).filter(|line| line.kind != LineKind::OneOff);
+                self.price_lines(job.lot).map(|_| lines.map(|line| line.pay_fen).sum())
+            }
             Regime::FairOnly | Regime::Basic => {
                 job.operations.iter().map(|k| Some(self.work(job.lot, *k)?.machining.quoted_fen)).sum()
             }

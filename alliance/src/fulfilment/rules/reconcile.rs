@@ -59,7 +59,7 @@ impl State {
 
     /// The part that may change bookings, and so precedes billing. Bookings above `known` are new.
     pub(crate) fn prepare_travellers(&mut self, command: &Command, known: u64) {
-        if self.policy.fulfilment.is_none() && self.travellers().is_empty() {
+        if !self.has_fulfilment_rules() && self.travellers().is_empty() {
             return;
         }
         for id in self.changed_travellers() {
@@ -110,10 +110,12 @@ impl State {
         if let Some(lot) = self
             .bookings()
             .get(&id)
-            .filter(|lot| self.policy.fulfilment.is_some() && lot.status == Status::Confirmed)
+            .filter(|lot| self.has_fulfilment_rules() && lot.status == Status::Confirmed)
         {
             self.fulfilment.put(Arc::new(Traveller::new(id, lot.buyer.clone())));
-            self.open_outcome_record(id);
+            if !self.is_slot(&id) || self.has(Feature::OneRuleSet) {
+                self.open_outcome_record(id);
+            }
         }
     }
 
@@ -147,6 +149,9 @@ impl State {
             self.reconcile_jobs(t, lot);
             if let Some(slot) = lot.order.slot() {
                 self.reconcile_slot(t, lot, slot);
+                if regime.has_fair_outcomes() {
+                    self.share_slot_delay(t, lot);
+                }
                 continue;
             }
             match regime {
@@ -170,7 +175,7 @@ impl State {
         t.next_timeout = self.next_timeout(t);
     }
 
-    fn copy_order_details(&self, t: &mut Traveller, order: &Order) {
+    pub(super) fn copy_order_details(&self, t: &mut Traveller, order: &Order) {
         let drawings = order.details.as_ref().map_or(&[][..], |details| &details.drawings[..]);
         t.reference.clone_from(&order.reference);
         t.part = part_hash(&t.buyer, order);

@@ -168,8 +168,11 @@ impl State {
                 accepted,
             ));
         }
-        // Under any policy: the traveller carries the slot's notices, and ends it.
+        // The traveller carries the slot's notices, and ends it.
         self.fulfilment.put(Arc::new(Traveller::new(id, buyer)));
+        if self.has(Feature::OneRuleSet) {
+            self.open_price_lines(id);
+        }
         if let Some(old) = request.replaces {
             self.edit_traveller(old, |state, t| {
                 let subject = t.lot_mut(old).id;

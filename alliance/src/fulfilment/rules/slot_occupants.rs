@@ -57,7 +57,7 @@ impl WatchedSlot {
 
 impl State {
     fn watches_slots(&self) -> bool {
-        self.has(Feature::SlotOccupants) && self.policy.fulfilment.is_some()
+        self.has(Feature::SlotOccupants) && self.has_fulfilment_rules()
     }
 
     fn watched_on<'a>(&'a self, machine: &'a MachineId) -> impl Iterator<Item = &'a Arc<WatchedSlot>> {

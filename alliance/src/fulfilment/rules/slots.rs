@@ -4,6 +4,7 @@ use super::*;
 use crate::base::window::{STAYS_S, ceil_tick};
 use crate::ledger::Source;
 use crate::orders::booking::Place;
+use crate::orders::disturbance::is_blameless;
 use crate::schedule::line::Phase;
 use crate::schedule::slots::handover;
 use crate::shopfloor::progress::OVERRUN_GRACE_S;
@@ -135,6 +136,19 @@ impl State {
             tracked.is_unplaced = is_lost;
             tracked.decide_by = if is_lost { slot.end.max(self.answer_by(None)) } else { 0 };
         }
+    }
+
+    /// The member whose disturbance has made a slot late bears its late credit.
+    pub(super) fn share_slot_delay(&mut self, t: &mut Traveller, lot: &Booking) {
+        let blamed = lot.disturbances.last().filter(|last| !is_blameless(last));
+        let owner = blamed.and_then(|last| self.owner_of(&last.machine));
+        let party = owner.map_or(Account::Fee, |owner| Account::Member(owner.member));
+        let seconds = lot.lateness_s().unwrap_or(0);
+
+        let record = self.record_mut(lot.id).lot_mut(lot.id);
+        record.delays.clear();
+        record.record(Delay { party, reason: WaitReason::Start, operation: 0, disputed: 0, seconds });
+        self.post_payments(t, lot);
     }
 
     fn slot_news(&self, lot: &Booking, slot: &HourlySlot, was_occupied: bool) -> Option<Message> {

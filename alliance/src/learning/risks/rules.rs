@@ -36,11 +36,11 @@ const AIM_PERCENT: i64 = 85;
 
 impl State {
     fn pool_risks(&self) -> Option<&PoolRisks> {
-        self.risks.pool.get(&POOL).filter(|_| self.policy_extension().adaptive_reserves).map(|row| &**row)
+        self.risks.pool.get(&POOL).filter(|_| self.has_adaptive_reserves()).map(|row| &**row)
     }
 
     fn edit_risks(&mut self, edit: impl FnOnce(&State, &mut PoolRisks)) {
-        if self.policy_extension().adaptive_reserves {
+        if self.has_adaptive_reserves() {
             let mut risks =
                 self.pool_risks().cloned().unwrap_or(PoolRisks { since: self.now, ..PoolRisks::default() });
             edit(self, &mut risks);
@@ -52,7 +52,7 @@ impl State {
     pub fn learned_risks(&self) -> Option<LearnedRisks> {
         let assumed = self.learned_assumptions(Assumptions::of_spread(self.forecast_spread_permille()));
         let breakdowns = self.pool_risks().and_then(|risks| self.pool_breakdowns(risks));
-        self.policy_extension().adaptive_reserves.then_some(LearnedRisks {
+        self.has_adaptive_reserves().then_some(LearnedRisks {
             tail_permille: assumed.factors[4].0,
             breakdown_interval_s: breakdowns.map_or(0, |it| it.interval_s),
             breakdown_s: breakdowns.map_or(0, |it| it.length_s),
@@ -61,8 +61,7 @@ impl State {
     }
 
     pub(crate) fn learned_assumptions(&self, mut assumed: Assumptions) -> Assumptions {
-        let policy = self.policy_extension();
-        assumed.rescue_fen = if policy.adaptive_reserves { policy.overtime_limit_fen.into() } else { 0 };
+        assumed.rescue_fen = if self.has_adaptive_reserves() { self.overtime_limit_fen() } else { 0 };
         let Some(risks) = self.pool_risks() else { return assumed };
         assumed.correction = Correction(exp_permille(risks.correction_ppm / 1000));
         let mut lower = 0;
@@ -126,7 +125,7 @@ impl State {
 
     /// Counts the outages of lent machines that this entry has ended. A stop of minutes delays nothing.
     pub(crate) fn record_outages(&mut self) {
-        if !self.policy_extension().adaptive_reserves {
+        if !self.has_adaptive_reserves() {
             return;
         }
         let ended = |(id, old, new): (&MachineId, Option<&Arc<Station>>, Option<&Arc<Station>>)| {

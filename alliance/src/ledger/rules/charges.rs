@@ -14,6 +14,7 @@ use crate::orders::lots::Whole;
 use crate::orders::price::{self, div_up};
 use crate::orders::retention::FORGOTTEN_MAX;
 use crate::state::{BookingRule, Regime, State};
+use crate::supplies::PricedSupplies;
 use millpool_messages::msg;
 use std::sync::Arc;
 
@@ -225,8 +226,16 @@ impl State {
 
         self.fixed_work_fen(lot, k as usize, work)
             .unwrap_or(by_use)
-            .saturating_add(self.earned_supplies(lot, k as usize, work).total_fen())
+            .saturating_add(self.supplies_with_work(lot, k as usize, work).total_fen())
             .min(work.machining.quoted_fen)
+    }
+
+    /// The supplies that an operation's own charge includes.
+    fn supplies_with_work(&self, lot: &Booking, k: usize, work: &Work) -> PricedSupplies {
+        match self.applies(BookingRule::SupplyLines, lot.id) {
+            true => PricedSupplies::default(),
+            false => self.earned_supplies(lot, k, work),
+        }
     }
 
     fn machining_item(&self, lot: &Booking, operation: usize, rates: &Rates) -> Item {
@@ -336,7 +345,9 @@ impl State {
         if !is_posted && (!has_come || self.ask_withholds_charges(lot.id)) {
             return;
         }
-        self.refund_unused_step(lot, k, &mut bill.works[k]);
+        if !self.applies(BookingRule::SupplyLines, lot.id) {
+            self.refund_unused_step(lot, k, &mut bill.works[k]);
+        }
         let mut work = bill.works[k].clone();
         let Some(rates) = work.rates.clone() else { return };
         let (quantity, terms) = (lot.order.quantity, pass.promise.terms);
@@ -344,7 +355,7 @@ impl State {
         work.usage = work.usage.or_else(|| self.metered(lot, k, &work, Source::Measured, 0));
         let is_new = work.usage.is_some() && work.machining.full_fen.is_none();
         let correction = pass.correction.filter(|c| (c.booking, c.operation as usize) == (lot.id, k));
-        let supplies = self.earned_supplies(lot, k, &work);
+        let supplies = self.supplies_with_work(lot, k, &work);
         let fixed_fen = self.fixed_work_fen(lot, k, &work);
         // After scrap, the time was for fewer pieces than the lot has.
         let uncapped_fen = work.usage.map_or(0, |usage| {

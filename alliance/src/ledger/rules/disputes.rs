@@ -220,7 +220,7 @@ impl State {
         was_fen: i64,
     ) -> Result<(), Refusal> {
         let fen = self.machining_fen(lot, operation);
-        for dispute in self.disputes_of(lot, operation).filter(|_| self.policy.fulfilment.is_some()) {
+        for dispute in self.disputes_of(lot, operation).filter(|_| self.has_fulfilment_rules()) {
             let entry = dispute.entry.id;
             let refunded_fen =
                 if dispute.account.is_buyer() { self.ledger.hearing(dispute).alliance_fen } else { 0 };

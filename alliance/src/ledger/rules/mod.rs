@@ -14,6 +14,7 @@ mod legacy;
 mod lines;
 mod material;
 mod metering;
+mod migration;
 mod month_end;
 mod outcomes;
 mod payouts;

@@ -117,7 +117,7 @@ impl State {
         let is_foreign = self.owner_of(&machine.id).is_some_and(|owner| {
             caller.role != Role::Operator && Account::of(caller) != Some(Account::Member(owner.member))
         });
-        if self.policy.fulfilment.is_none() || is_foreign || machine.check().is_err() {
+        if !self.has_fulfilment_rules() || is_foreign || machine.check().is_err() {
             return Ok(());
         }
         let check = |field: &str, rate: fn(&Machine) -> i64| {
@@ -139,7 +139,7 @@ impl State {
     /// Questions a credit from the alliance above the disputed line, or above what the buyer still pays for the booking.
     pub fn question_credit(&self, ruling: &Resolution) -> Result<(), Refusal> {
         let dispute = self.ledger.disputes.get(&(ruling.entry, ruling.account.clone())).filter(|dispute| {
-            self.policy.fulfilment.is_some()
+            self.has_fulfilment_rules()
                 && dispute.resolved_at.is_none()
                 && (ruling.from_alliance || !dispute.is_of_charge())
         });
@@ -164,7 +164,7 @@ impl State {
     ) -> Result<(), Refusal> {
         let (field, account) = ("profile.tax_number", &profile.account);
         let is_foreign = caller.role != Role::Operator && Account::of(caller).as_ref() != Some(account);
-        if self.policy.fulfilment.is_none() || is_foreign {
+        if !self.has_fulfilment_rules() || is_foreign {
             return Ok(());
         }
         let typed = number(field, &profile.tax_number, 15, 20).ok();
@@ -205,7 +205,7 @@ impl State {
         let is_refused = !(1..=AMOUNT_MAX_FEN).contains(&fen)
             || self.check_account(account).is_err()
             || self.ledger.payments.get(&books::payment_key(account, &payment.reference)).is_some();
-        if self.policy.fulfilment.is_none() || is_refused {
+        if !self.has_fulfilment_rules() || is_refused {
             return Ok(());
         }
         let balance = self.with_input_vat().ledger.totals(account, self.open_month()).closing_fen();

@@ -1,5 +1,6 @@
 //! The ledger's beginning in an existing alliance.
 
+use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::command::Reply;
 use crate::ledger::Body;
@@ -32,6 +33,9 @@ impl State {
     fn bill_all(&mut self, ids: &[BookingId]) -> i64 {
         let charged = ids.iter().map(|id| {
             self.ledger.unbilled.take(id);
+            if self.has(Feature::OneRuleSet) {
+                self.open_price_lines(*id);
+            }
             self.settle(id, None);
             self.ledger.bills.get(id).map_or(0, |bill| bill.charged_fen())
         });

@@ -9,12 +9,12 @@ use crate::orders::arrange::Change;
 use crate::orders::booking::Booking;
 use crate::orders::lots::Whole;
 use crate::orders::order::{Objective, Order, Terms};
-use crate::state::{Regime, State};
+use crate::state::State;
 use crate::supplies::Supplies;
 use std::sync::Arc;
 
 impl State {
-    /// The agreement of a lot's booking; None for a slot, or if it was booked before format 19.
+    /// The agreement of a lot's booking. One from before format 21 has none if its bill was final by then.
     pub fn agreement(&self, lot: BookingId) -> Option<&Agreement> {
         self.agreements.agreements.get(&lot.whole()).map(|agreement| &**agreement)
     }
@@ -51,22 +51,19 @@ impl State {
         self.promised_lines(id).filter(|line| line.kind == LineKind::OneOff).map(|line| line.most_fen).sum()
     }
 
-    /// The most that a booking costs, without fees. One without lines has its one-off costs on top.
+    /// The most that a booking costs, without fees.
     pub fn maximum_fen(&self, whole: Whole<'_>) -> i64 {
-        match self.regime(whole.first.id) {
-            Regime::Current | Regime::LinesOnly => {
-                self.promised_lines(whole.first.id).map(|line| line.most_fen).sum()
-            }
-            Regime::FairOnly | Regime::Basic => {
-                whole.promise().price.total_fen() + self.agreed_overtime_fen(whole.first.id)
-            }
+        let id = whole.first.id;
+        match self.price_lines(id) {
+            Some(_) => self.promised_lines(id).map(|line| line.most_fen).sum(),
+            None => whole.promise().price.total_fen() + self.agreed_overtime_fen(id),
         }
     }
 
     /// Whether a new booking gets price lines.
     #[cfg_attr(feature = "planted", track_caller)]
     pub fn prices_by_lines(&self) -> bool {
-        self.has(Feature::Agreements) && self.ask_has_fair_policy()
+        self.has(Feature::Agreements) && self.has_fair_policy()
     }
 
     /// The only function that changes an agreement's terms.
@@ -111,6 +108,22 @@ impl State {
                 Agreement { price_lines, ..self.agreement_or_new(BookingId::numbered(self.bookings_given)) };
             self.agree(with_choices(opened, order, terms));
         }
+    }
+
+    /// Opens the price lines of a booking that no order's command has given any.
+    pub(crate) fn open_price_lines(&mut self, id: BookingId) {
+        self.agree(Agreement { price_lines: Some(Arc::default()), ..self.agreement_or_new(id) });
+    }
+
+    /// Records the terms of a booking without price lines. It needs the rules of the earlier format.
+    pub(crate) fn migrate_agreement(&mut self, id: BookingId) {
+        let Some(lot) = self.bookings().get(&id) else { return };
+        let objective = if lot.is_greenest { Objective::Greenest } else { Objective::Cheapest };
+        let new = Agreement { objective, deadline: lot.order.deadline, ..self.agreement_or_new(id) };
+
+        let agreement = self.agreement(id).cloned().unwrap_or(new);
+        let is_ex_works = lot.order.supplies.delivery && !self.promises_arrival(&lot.order, Some(id));
+        self.agree(self.with_outcome(Agreement { is_ex_works, ..agreement }));
     }
 
     /// The pass after every command: records new promises and rates.

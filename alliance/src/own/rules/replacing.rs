@@ -240,6 +240,7 @@ impl Editor<'_> {
         if self.state.has(Feature::OwnImportsMerge) {
             carrier.carry(order, old)
         } else {
+            self.state.assert_replay();
             carrier.carry_in_format_18(order, old)
         }
     }

@@ -202,7 +202,7 @@ impl State {
 
     /// One-off costs belong to jobs, which only the fulfilment rules create.
     fn check_one_off_chargeable(&self, fen: i64) -> Result<(), Refusal> {
-        if fen == 0 || self.policy.fulfilment.is_some() {
+        if fen == 0 || self.has_fulfilment_rules() {
             return Ok(());
         }
         let accepted = msg!(

@@ -13,6 +13,7 @@ encode! {
         early_overrun_bp, duration_min_bp, plant_change_fen, assumed_power_w, grid_origin, webhook_origins,
         service_level_bp, time_spread_bp, learn_times, own_work_breaks_setup,
     }
+    later { 1: overtime_limit_fen }
 }
 encode! { enum MaterialSupply { BuyerSends = 1, AtPlant = 2 } }
 encode! { enum Handover { Deliver = 1, Collect = 2 } }
@@ -122,7 +123,7 @@ encode! {
 }
 
 // Outcome records.
-encode! { struct PolicyExtension {} later { 1: fair_outcomes, 2: adaptive_reserves, 3: overtime_limit_fen } }
+encode! { struct PolicySwitches {} later { 1: fair_outcomes, 2: adaptive_reserves, 3: overtime_limit_fen } }
 encode! {
     enum DisagreementKind {
         Count = 1, Unsent = 2, Quality = 3, FirstArticle = 4, Finished = 5, Damages = 6, SentEarlier = 7,

@@ -267,16 +267,10 @@ fn an_enquiry_can_leave_the_blank_to_the_plant() {
 
 #[test]
 fn an_answers_one_off_cost_counts_once_against_the_credit_limit() {
-    for has_lines in [false, true] {
-        let (mut shop, order) = answered();
-        if has_lines {
-            shop.turn_on();
-        }
+    let (mut shop, order) = answered();
+    shop.limit_credit(13_999);
+    assert_eq!(refusal(&mut shop, &order, "a"), Reason::CreditLimit);
 
-        shop.limit_credit(13_999);
-        assert_eq!(refusal(&mut shop, &order, "a"), Reason::CreditLimit);
-
-        shop.limit_credit(14_000);
-        shop.book(order, &[("a", SOON)]);
-    }
+    shop.limit_credit(14_000);
+    shop.book(order, &[("a", SOON)]);
 }

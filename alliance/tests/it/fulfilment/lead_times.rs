@@ -44,8 +44,7 @@ fn booked(mut shop: Shop, lead_days: u32) -> Shop {
 }
 
 fn in_format_19() -> Shop {
-    let mut shop = Shop::in_format(Format::V19, Default::default());
-    shop.turn_on();
+    let shop = Shop::in_format(Format::V19, Default::default());
     shop
 }
 

@@ -218,8 +218,8 @@ impl Story {
         let (lot, plant, now) = (self.pick(&lots), self.plant(), self.shop.alliance.now);
         match self.below(200) {
             0 => self.shop.cancel("op"),
-            120 if self.shop.alliance.state.is_fair(lot.id) => self.shop.cancel("bo"),
-            121..145 if self.shop.alliance.state.is_fair(lot.id) => self.take_exception(&lot),
+            120 => self.shop.cancel("bo"),
+            121..145 => self.take_exception(&lot),
             1 => self.shop.run(
                 plant,
                 Command::WithdrawOffer {
@@ -274,8 +274,7 @@ fn assert_moves_have_causes(before: &Traveller, state: &State) {
     }
 }
 
-/// Tells a story in which fair outcomes are turned on before step `fair_from`, or else before the booking.
-fn tell(seed: u64, fair_from: Option<u64>) -> BTreeSet<String> {
+fn tell(seed: u64) -> BTreeSet<String> {
     let terms = CommercialTerms {
         fee_bp: 300,
         vat_bp: 1300,
@@ -284,18 +283,12 @@ fn tell(seed: u64, fair_from: Option<u64>) -> BTreeSet<String> {
         ..Default::default()
     };
     let mut story = Story { shop: Shop::with_terms(terms), dice: seed, taken: BTreeSet::new() };
-    if fair_from.is_none() {
-        story.shop.turn_on();
-    }
     story.shop.review("c", ReviewRule::All);
     let (order, layout) = story.order();
     let change =
         Change::Book { buyer: who("bo").id, order: order.into(), terms: Terms::default(), hold_s: 0 };
     if story.shop.run("bo", Command::Arrange { change, layout }).is_ok() {
-        for step in 0..70 {
-            if Some(step) == fair_from {
-                story.shop.turn_on();
-            }
+        for _ in 0..70 {
             let before = story.shop.t();
             let _ = story.step();
             assert_moves_have_causes(&before, &story.shop.alliance.state);
@@ -303,8 +296,7 @@ fn tell(seed: u64, fair_from: Option<u64>) -> BTreeSet<String> {
         story.shop.until(story.shop.alliance.now + 400 * DAY);
         let is_open = story.shop.alliance.state.open_bookings().next().is_some();
         let todos = story.shop.t().todos.clone();
-        let awaits_ruling = story.shop.alliance.state.is_fair(story.shop.id)
-            && story.shop.todo("op").contains(&TodoKind::ResolveDispute);
+        let awaits_ruling = story.shop.todo("op").contains(&TodoKind::ResolveDispute);
         assert!(
             is_open || todos.iter().all(|todo| todo.kind == TodoKind::ResolveDispute) || awaits_ruling,
             "silence left {todos:?}"
@@ -313,14 +305,20 @@ fn tell(seed: u64, fair_from: Option<u64>) -> BTreeSet<String> {
     story.taken
 }
 
-fn tell_all(fair_from: fn(u64) -> Option<u64>, actions: &[String]) {
+#[test]
+fn invariants_hold_through_every_action() {
+    // Random steps rarely get as far as a remake or late pieces. The tests of the fair rules play those.
+    let rare = [Action::DropRemake, Action::FinishRest];
+    let common = Action::ALL.iter().filter(|action| !rare.contains(action));
+    let actions: Vec<String> = common.map(|action| format!("{action:?}")).collect();
+
     let cases = std::env::var("MILLPOOL_PROPTEST_CASES").map_or(60, |cases| cases.parse().unwrap());
     let (mut taken, mut failed) = (BTreeSet::new(), Vec::new());
     for seed in 0..cases + 300 {
         if seed >= cases && actions.iter().all(|action| taken.contains(action)) {
             break;
         }
-        match std::panic::catch_unwind(|| tell(seed, fair_from(seed))) {
+        match std::panic::catch_unwind(|| tell(seed)) {
             Ok(actions) => taken.extend(actions),
             Err(_) => failed.push(seed),
         }
@@ -328,28 +326,4 @@ fn tell_all(fair_from: fn(u64) -> Option<u64>, actions: &[String]) {
     assert!(failed.is_empty(), "seeds {failed:?}");
     let missed: Vec<_> = actions.iter().filter(|action| !taken.contains(*action)).collect();
     assert!(missed.is_empty(), "never taken: {missed:?}");
-}
-
-fn names(actions: &[impl std::fmt::Debug]) -> Vec<String> {
-    actions.iter().map(|action| format!("{action:?}")).collect()
-}
-
-#[test]
-fn invariants_hold_through_every_action() {
-    tell_all(|_| Some(u64::MAX), &names(&normal_steps()));
-}
-
-#[test]
-fn invariants_hold_through_every_fair_action_and_the_switch() {
-    // Random steps rarely get as far as a remake or late pieces. The tests of the fair rules play those.
-    let rare = [Action::DropRemake, Action::FinishRest];
-    let common: Vec<_> = exceptions().into_iter().filter(|action| !rare.contains(action)).collect();
-    tell_all(
-        |seed| match seed % 4 {
-            0 => Some(seed % 60),
-            1 => Some(0),
-            _ => None,
-        },
-        &names(&common),
-    );
 }

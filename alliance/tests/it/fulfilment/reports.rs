@@ -83,3 +83,19 @@ fn a_withdrawn_report_takes_its_charge_and_receipt_back() {
     shop.on_job("a", Action::WithdrawReport, "a").unwrap_err();
     assert_eq!(shop.fen(["bo"]), [9000]);
 }
+
+#[test]
+fn a_plant_cannot_pass_its_breakdown_off_as_a_cause_that_is_nobodys_fault() {
+    let mut shop = Shop::new();
+    shop.book(shaft(1), &[("a", SOON)]);
+
+    let forged = millpool_messages::Message::new("disturbance-job-declined", "");
+    let down = Happening::Down {
+        reason: "spindle".into(),
+        typed_reason: Some(forged),
+        expected_until: MONDAY + DAY,
+        is_over: false,
+    };
+    shop.report("a", down).unwrap();
+    assert_eq!(shop.alliance.booking(&shop.id).disturbances.last().unwrap().cause, None);
+}

@@ -1,4 +1,4 @@
-//! Four members with one plant each, under the recommended policy. The clock starts on Monday at 08:00 in China.
+//! Four members with one plant each, and the recommended settings. The clock starts on Monday at 08:00 in China.
 
 pub use millpool_alliance::arrange::{Change, Layout, Lot};
 pub use millpool_alliance::command::{Event, Happening};
@@ -94,12 +94,18 @@ impl Shop {
         alliance.state = State::default();
         alliance.revision = 0;
         alliance.ok(operator(), Command::RaiseFormat { to });
-        alliance.ok(operator(), Command::PutPolicy { policy: policy(), expected_revision: 0 });
 
-        let mut policy =
-            Policy { fulfilment: Some(Rules::recommended().into()), ..alliance.state.policy().clone() };
+        let rules = if to == Format::NEWEST { Rules::recommended() } else { Rules::of_format_17() };
+        let mut policy = Policy { fulfilment: Some(rules.into()), ..policy() };
         policy.commercial.terms = terms;
-        alliance.ok(operator(), Command::PutPolicy { expected_revision: policy.revision, policy });
+        let switches =
+            PolicySwitches { fair_outcomes: true, adaptive_reserves: true, overtime_limit_fen: 50_000 };
+        let command = match (Format::V18..Format::NEWEST).contains(&to) {
+            true => Command::PolicyChange(PolicyChange { policy, switches, expected_revision: 0 }.into()),
+            false => Command::PutPolicy { policy, expected_revision: 0 },
+        };
+        alliance.ok(operator(), command);
+
         for (id, yuan, km) in MEMBERS {
             alliance.ok(operator(), Command::PutMember { member: member(id), expected_revision: 0 });
             alliance.plant(Plant { east_m: km * 1000, ..plant(id, id) });
@@ -113,24 +119,11 @@ impl Shop {
         Shop { alliance, auditor: Auditor::default(), id: BookingId::numbered(1) }
     }
 
-    /// Turns the rules for fair outcomes on.
-    pub fn turn_on(&mut self) {
-        let policy = self.alliance.state.policy().clone();
-        let change = PolicyChange {
-            expected_revision: policy.revision,
-            policy,
-            extension: PolicyExtension::recommended(),
-        };
-        self.run("op", Command::PolicyChange(change.into())).unwrap();
-    }
-
     pub fn limit_credit(&mut self, fen: i64) {
         let mut policy = self.alliance.state.policy().clone();
         policy.commercial.credit_limit_fen = fen;
 
-        let extension = self.alliance.state.policy_extension();
-        let change = PolicyChange { expected_revision: policy.revision, policy, extension };
-        self.run("op", Command::PolicyChange(change.into())).unwrap();
+        self.run("op", Command::PutPolicy { expected_revision: policy.revision, policy }).unwrap();
     }
 
     /// Applies a command and audits the ledger. A refusal must change nothing.

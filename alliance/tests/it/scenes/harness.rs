@@ -392,9 +392,11 @@ impl Run {
             request_id_keep_s: dice.of(&[60, 2 * HOUR, DAY]),
             holds_max_per_buyer: dice.of(&[1, 20]),
             transport: TransportTariff { base_s: dice.of(&[0, 600, HOUR]), ..policy().transport },
+            fulfilment: None,
             ..policy()
         };
         if dice.of(&[true, true, false]) {
+            policy.fulfilment = self::policy().fulfilment;
             self.must(Command::RaiseFormat { to: Format::NEWEST })?;
             policy.history_keep_s = dice.of(&[0, 60, HOUR, 2 * DAY]);
             // Dice of their own, so that recorded sequences keep their worlds.

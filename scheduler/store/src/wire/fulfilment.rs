@@ -14,8 +14,8 @@ structs! {
         enabled, workdays, workday_start_s, workday_end_s, offer_ahead_s, review_s, answer_s, material_transit_s,
         first_article_s, receipt_s, acceptance_s, backdate_s, timeline_keep_s, stand_in_limit_bp,
         early_overrun_bp, duration_min_bp, plant_change_fen, assumed_power_w, grid_origin, webhook_origins,
-        service_level_bp, time_spread_bp, learn_times, own_work_breaks_setup;
-        fair_outcomes, adaptive_reserves, overtime_limit_fen
+        service_level_bp, time_spread_bp, learn_times, own_work_breaks_setup, overtime_limit_fen as unless_zero;
+        fair_outcomes, adaptive_reserves
     }
     OrderOptions => v1::OrderOptions {
         preferred_plants: preferred_plant_ids, answer,
@@ -77,6 +77,8 @@ structs! {
     Delivered => pb::Delivered { account, channel, number, error }
     FulfilmentImage => pb::FulfilmentImage { travellers, companies, alerts, hourly }
 }
+
+map!(mod unless_zero, u32 => Option<u32>, |own| Some(*own).filter(|fen| *fen > 0), |wire| Ok(wire.unwrap_or(0)));
 
 /// Maps enumerations whose unspecified value stands for `None`.
 macro_rules! enums {

@@ -34,8 +34,8 @@ structs! {
         steps,
     }
     TakenStep => pb::TakenStep { event, action }
-    PolicyChange => pb::PolicyChange { policy, extension, expected_revision }
-    PolicyExtension => pb::PolicyExtension { fair_outcomes, adaptive_reserves, overtime_limit_fen }
+    PolicyChange => pb::PolicyChange { policy, switches: extension, expected_revision }
+    PolicySwitches => pb::PolicyExtension { fair_outcomes, adaptive_reserves, overtime_limit_fen }
     Processor => v1::Processor { name, address, contact_name, contact_phone }
     OutcomeImage => pb::DossierImage { records: dossiers, policy }
 }

@@ -52,10 +52,15 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
         "from_format_20_a_plant_can_be_asked_about_a_route_that_it_can_do_in_part",
     ),
     ("learning/bid_prices.rs", "put_bid_prices", "bid_prices_need_format_20"),
+    ("rules/companies.rs", "Feature::FeishuKind", "a_channel_with_a_feishu_url_gets_its_kind"),
+    (
+        "shopfloor/progress.rs",
+        "passes_for_own_cause",
+        "a_plant_cannot_pass_its_breakdown_off_as_a_cause_that_is_nobodys_fault",
+    ),
     // A recorded log has no actors, damaged plans or restores, and is too short to fill a quota.
     ("access/rules.rs", "note_issuer", "whoever_invites_an_agent_is_the_issuer_of_its_token"),
     ("replication/upgrade.rs", "Feature::OwnAssumedProgress", "an_upgrade_repairs_a_stored_overlap"),
-    ("replication/restore.rs", "restored", "a_restore_begins_the_ledger_only_if_there_was_none"),
     (
         "idempotency/rules.rs",
         "remember",

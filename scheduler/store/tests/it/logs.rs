@@ -8,12 +8,12 @@ use std::path::Path;
 use std::process::Command;
 
 pub struct Log {
-    name: String,
+    pub name: String,
     pub entries: Vec<RecordedEntry>,
 }
 
 pub struct RecordedEntry {
-    entry: Entry,
+    pub entry: Entry,
     /// The outcome and the state hash that the release gave.
     expected: String,
 }

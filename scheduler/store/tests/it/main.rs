@@ -5,3 +5,4 @@
 #[cfg(feature = "planted")]
 mod injected;
 mod logs;
+mod migration;

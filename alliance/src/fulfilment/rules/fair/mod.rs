@@ -1,4 +1,4 @@
-//! The rules for fair outcomes. They apply to the bookings that have an [`OutcomeRecord`].
+//! The rules for fair outcomes, whose facts are in each booking's [`OutcomeRecord`].
 //!
 //! | Principle | File |
 //! |---|---|
@@ -23,8 +23,8 @@ mod inspection;
 mod invariants;
 mod journal;
 mod lead_times;
-mod legacy;
 mod losses;
+mod migration;
 mod party_claims;
 mod passes;
 mod pay;
@@ -64,10 +64,10 @@ impl State {
         self.regime(lot).has_fair_outcomes()
     }
 
-    /// The traveller of a booking that follows them. Questions from shared rules begin here.
+    /// The traveller of a booking that follows them, unless it is a slot, which has no pieces.
     #[cfg_attr(feature = "planted", track_caller)]
     fn fair_traveller(&self, lot: BookingId) -> Option<&Arc<Traveller>> {
-        if self.is_fair(lot) { self.traveller(lot) } else { None }
+        self.is_fair(lot).then(|| self.traveller(lot))?.filter(|_| !self.is_slot(&lot))
     }
 
     /// The outcome record of a booking that follows them.

@@ -1,38 +1,20 @@
-//! The policy's switch, and the passes that bring outcome records up to date after an entry.
+//! The passes that bring outcome records up to date after an entry.
 
 use super::*;
-use crate::fulfilment::outcome_tables::POLICY;
 
 impl State {
-    /// The policy's fields of format 18 and later.
-    pub fn policy_extension(&self) -> PolicyExtension {
-        self.outcomes.policy.get(&POLICY).cloned().unwrap_or_default()
-    }
-
-    pub(crate) fn change_policy(&mut self, change: &PolicyChange) -> Result<Reply, Refusal> {
-        self.require(Feature::FairOutcomes, "policy.fulfilment.fair_outcomes")?;
-        let limit_fen = change.extension.overtime_limit_fen.into();
-        within("policy.fulfilment.overtime_limit_fen", limit_fen, 0, 10_000_000)?;
-        let reply = self.put_policy(change.policy.clone(), change.expected_revision)?;
-        let was = self.policy_extension();
-        match change.extension == PolicyExtension::default() {
-            true => drop(self.outcomes.policy.take(&POLICY)),
-            false => self.outcomes.policy.put(POLICY, change.extension.clone()),
-        }
-        if change.extension.fair_outcomes && !was.fair_outcomes {
-            self.adopt_open_bookings();
-        }
-        Ok(reply)
-    }
-
     pub(in crate::fulfilment) fn open_outcome_record(&mut self, id: BookingId) {
-        if self.policy_extension().fair_outcomes && !self.is_slot(&id) {
+        if self.has_fair_outcomes() {
             self.outcomes.records.put(id, Arc::new(OutcomeRecord::new(id)));
         }
     }
 
     /// The part that may change bookings or what they cost, and so precedes billing.
     pub(in crate::fulfilment) fn prepare_outcome_record(&mut self, t: &mut Traveller) {
+        if self.is_slot(&t.booking) {
+            return;
+        }
+
         for lot in self.lots(&t.booking) {
             if lot.is_remake && lot.created_at == self.now && self.bookings().was(&lot.id).is_none() {
                 self.record_mut(lot.id).marks.retain(|mark| mark.kind != MarkKind::RemakeAlone);

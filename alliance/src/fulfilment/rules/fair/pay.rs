@@ -19,6 +19,20 @@ impl Due {
             *sum = (sum.0 + fen, sum.1.max(figure));
         }
     }
+
+    fn payments(&self, lot: BookingId) -> Vec<CausedPayment> {
+        let mut all = Vec::new();
+        for ((operation, cause, account), (fen, _)) in &self.0 {
+            all.push(CausedPayment {
+                lot,
+                operation: *operation,
+                cause: *cause,
+                account: account.clone(),
+                fen: *fen,
+            });
+        }
+        all
+    }
 }
 
 /// The cause of a payment for its ledger line, which statements show in both languages.
@@ -77,25 +91,46 @@ impl State {
         }
     }
 
-    /// Posts what has changed in a lot's one-off costs and payments.
-    pub(super) fn post_payments(&mut self, t: &mut Traveller, lot: &Booking) {
-        if !self.withholds_charges(lot.id) {
-            self.charge_one_offs(t, lot);
+    /// Posts what has changed in a lot's payments.
+    pub(in crate::fulfilment) fn post_payments(&mut self, t: &mut Traveller, lot: &Booking) {
+        if !self.applies(BookingRule::OneOffLines, lot.id) {
+            self.charge_extras(t, lot);
         }
-        let is_cancelled = |job: &&Job| job.covers(lot.id, 0) && job.end_cause == Some(EndCause::Cancelled);
-        if let Some(job) =
-            t.jobs.iter().find(is_cancelled).filter(|_| lot.steps[0].is_planned() && !lot.is_remake)
-            && t.route(lot.id).any(|leg| {
-                leg.waypoint() == Waypoint::StepBefore(0)
-                    && leg.sent_at != 0
-                    && leg.from.keeper == job.account()
-            })
-        {
-            self.charge_step_before(lot, job.member.clone());
+
+        let Some(mut due) = self.payments_due(t, lot) else { return };
+        let all = due.payments(lot.id);
+        let posted = || self.record_of(lot.id).payments.iter().filter(|paid| paid.lot == lot.id);
+        if posted().eq(&all) {
+            return;
         }
-        // Without a bill, nothing changes any more.
-        let Some(gap_fen) = self.price_gap_fen(lot) else { return };
+
+        for paid in posted() {
+            due.0.entry((paid.operation, paid.cause, paid.account.clone())).or_default().0 -= paid.fen;
+        }
+        for ((operation, cause, account), (fen, figure)) in due.0 {
+            self.post_caused(lot, &CausedPayment { lot: lot.id, operation, cause, account, fen }, figure);
+        }
+        self.record_payments(lot.id, all);
+    }
+
+    /// Records what is due for a lot as paid, because earlier rules have settled it.
+    pub(super) fn assume_paid(&mut self, t: &mut Traveller, lot: &Booking) {
+        if let Some(due) = self.payments_due(t, lot) {
+            self.record_payments(lot.id, due.payments(lot.id));
+        }
+    }
+
+    fn record_payments(&mut self, lot: BookingId, all: Vec<CausedPayment>) {
+        let payments = &mut self.record_mut(lot).payments;
+        payments.retain(|paid| paid.lot != lot);
+        payments.extend(all);
+    }
+
+    /// None without a bill, because nothing changes any more.
+    fn payments_due(&mut self, t: &mut Traveller, lot: &Booking) -> Option<Due> {
+        let gap_fen = self.price_gap_fen(lot)?;
         self.assign_debt(t, lot, gap_fen);
+
         let mut due = Due::default();
         self.add_work(t, lot, &mut due);
         self.add_losses(lot, &mut due);
@@ -103,28 +138,7 @@ impl State {
         if lot.id == t.booking {
             self.add_late_credit(t, &mut due);
         }
-        let payment = |((operation, cause, account), fen)| CausedPayment {
-            lot: lot.id,
-            operation,
-            cause,
-            account,
-            fen,
-        };
-        let all: Vec<CausedPayment> =
-            due.0.iter().map(|(key, (fen, _))| payment((key.clone(), *fen))).collect();
-        let posted = || self.record_of(lot.id).payments.iter().filter(|paid| paid.lot == lot.id);
-        if posted().eq(&all) {
-            return;
-        }
-        for paid in posted() {
-            due.0.entry((paid.operation, paid.cause, paid.account.clone())).or_default().0 -= paid.fen;
-        }
-        for (key, (fen, figure)) in due.0 {
-            self.post_caused(lot, &payment((key, fen)), figure);
-        }
-        let payments = &mut self.record_mut(lot.id).payments;
-        payments.retain(|paid| paid.lot != lot.id);
-        payments.extend(all);
+        Some(due)
     }
 
     /// Work and trips that were done are paid at their own rates, and whoever made them cost more bears that.
@@ -333,13 +347,6 @@ impl State {
         if !payouts.is_empty() {
             self.add_work(t, lot, &mut due);
         }
-        let paid = due.0.into_iter().map(|((operation, cause, account), (fen, _))| CausedPayment {
-            lot: lot.id,
-            operation,
-            cause,
-            account,
-            fen,
-        });
-        self.record_mut(lot.id).payments.extend(paid);
+        self.record_mut(lot.id).payments.extend(due.payments(lot.id));
     }
 }

@@ -33,7 +33,8 @@ impl State {
     ) -> Result<(), Denial> {
         use Action::*;
         require(matches!(party.role, Role::Buyer | Role::Member | Role::Operator), Denial::OtherParty)?;
-        let outcome = self.outcome_record(t.booking).ok_or(Denial::BasicRules)?;
+        let outcome = self.outcome_record(t.booking).ok_or(Denial::Closed)?;
+        require(!self.is_slot(&t.booking), Denial::OtherSubject)?;
         let lot = |id| self.bookings().get(&id).ok_or(Denial::Unknown);
         let is_open = match (subject, action) {
             (Subject::Transfer(_), CorrectCount | Concede | Rule) if fault(Fault::CountIsFinal) => false,
@@ -386,7 +387,9 @@ impl State {
 
     /// Adds the lines that only the fair rules have, and holds back those that would waste work.
     pub(in crate::fulfilment) fn fair_todos(&self, t: &Traveller, all: &mut Vec<Todo>) {
-        let Some(outcome) = self.outcome_record(t.booking) else { return };
+        let Some(outcome) = self.outcome_record(t.booking).filter(|_| !self.is_slot(&t.booking)) else {
+            return;
+        };
         for found in outcome.disagreements.iter().filter(|found| found.is_open()) {
             all.retain(|todo| (todo.kind, todo.subject) != (TodoKind::ResolveDispute, found.subject));
             let is_unsent = found.kind == DisagreementKind::Unsent && !found.is_escalated;

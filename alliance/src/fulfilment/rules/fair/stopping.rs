@@ -196,7 +196,9 @@ impl State {
 
     /// Stops the jobs that give a buyer cause to cancel, so that it pays for their finished pieces and no one-off cost.
     pub(crate) fn stop_before_cancelling(&mut self, id: BookingId) -> Result<(), Refusal> {
-        let (Regime::Current | Regime::FairOnly) = self.regime(id) else { return Ok(()) };
+        if self.fair_traveller(id).is_none() {
+            return Ok(());
+        }
 
         let stop = |state: &mut State, t: &mut Traveller| {
             for j in 0..t.jobs.len() {

@@ -42,7 +42,7 @@ impl State {
     pub fn is_shown_as_fair(&self, lot: BookingId) -> bool {
         match self.bookings().get(&lot.whole()) {
             Some(_) => self.is_fair(lot),
-            None => self.policy_extension().fair_outcomes,
+            None => self.has_fair_outcomes(),
         }
     }
 

@@ -9,6 +9,7 @@ pub(in crate::fulfilment) fn check_custody(
     lot: &Booking,
     require: &mut impl FnMut(bool, &str),
 ) {
+    state.assert_replay();
     let legs: Vec<&Transfer> = t.route(lot.id).collect();
     for pair in legs.windows(2) {
         require(pair[0].to == pair[1].from, "a transfer leaves from where its pieces are not");

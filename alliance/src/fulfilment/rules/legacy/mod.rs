@@ -3,9 +3,11 @@
 //! Stored logs replay through this code, so nothing here may change what an entry does.
 
 mod invariants;
+mod outlays;
 mod passes;
 mod pay;
 mod quality;
+mod switches;
 mod timeouts;
 mod transfers;
 

@@ -11,6 +11,7 @@ impl State {
         act: &Act,
         layout: &Layout,
     ) -> Result<(), Refusal> {
+        self.assert_replay();
         match (subject, act.action) {
             (Subject::Transfer(x), Action::Send) => self.send(t, x, act)?,
             (Subject::Transfer(x), _) => self.receive(t, x, act.pieces)?,
@@ -33,6 +34,7 @@ impl State {
         k: u32,
         lost: u32,
     ) {
+        self.assert_replay();
         if lot.steps[k as usize].is_planned() && i64::from(lost) >= was.pieces_at(k) {
             self.restart_lot(t, lot, k);
         }
@@ -40,6 +42,7 @@ impl State {
     }
 
     pub(in crate::fulfilment) fn reconcile_basic_lot(&mut self, t: &mut Traveller, lot: &Booking) {
+        self.assert_replay();
         self.reconcile_transfers(t, lot);
         self.post_basic_payouts(t, lot);
         self.reconcile_acceptance(t, lot);
@@ -48,6 +51,7 @@ impl State {
 
     /// Adds a timeline event for each dispute that has left the to-do list.
     pub(in crate::fulfilment) fn log_resolved_disputes(&self, t: &mut Traveller, old_todos: &[Todo]) {
+        self.assert_replay();
         for r in 0..t.rejections.len() {
             let Rejection { id, disputed_entry, .. } = t.rejections[r];
             let asks_for_ruling =

@@ -1,6 +1,7 @@
 //! Payouts between two accounts, without a cause.
 
 use super::*;
+use crate::fulfilment::waypoint::Waypoint;
 use std::collections::BTreeMap;
 
 /// Amounts by kind, operation, payer and payee.
@@ -61,8 +62,28 @@ impl State {
         due
     }
 
+    /// Under fair outcomes, charges a lot's one-off costs, and an outside step that its cancelled blanks have left for.
+    pub(in crate::fulfilment) fn charge_extras(&mut self, t: &mut Traveller, lot: &Booking) {
+        self.assert_replay();
+        if !self.withholds_charges(lot.id) {
+            self.charge_one_offs(t, lot);
+        }
+
+        let is_cancelled = |job: &&Job| job.covers(lot.id, 0) && job.end_cause == Some(EndCause::Cancelled);
+        if let Some(job) =
+            t.jobs.iter().find(is_cancelled).filter(|_| lot.steps[0].is_planned() && !lot.is_remake)
+            && t.route(lot.id).any(|leg| {
+                leg.waypoint() == Waypoint::StepBefore(0)
+                    && leg.sent_at != 0
+                    && leg.from.keeper == job.account()
+            })
+        {
+            self.charge_step_before(lot, job.member.clone());
+        }
+    }
+
     /// Charges the one-off costs of a lot's jobs that are finished, or that the buyer has dropped, unless they are price lines.
-    pub(in crate::fulfilment) fn charge_one_offs(&mut self, t: &mut Traveller, lot: &Booking) {
+    fn charge_one_offs(&mut self, t: &mut Traveller, lot: &Booking) {
         if self.applies(BookingRule::OneOffLines, lot.id) {
             return;
         }

@@ -16,6 +16,7 @@ impl State {
         t: &Traveller,
         lots: &[Arc<Booking>],
     ) -> Vec<(i64, BasicTimeout)> {
+        self.assert_replay();
         let receipts =
             self.receipt_timeouts(t, lots).into_iter().map(|(at, x)| (at, BasicTimeout::Receipt(x)));
         let unanswered = t.rejections.iter().enumerate().filter(|(_, it)| it.remedy.is_none());
@@ -46,6 +47,7 @@ impl State {
         t: &mut Traveller,
         timeout: BasicTimeout,
     ) -> Result<(), Refusal> {
+        self.assert_replay();
         match timeout {
             BasicTimeout::Receipt(x) => {
                 self.imply_earlier_legs(t, x);

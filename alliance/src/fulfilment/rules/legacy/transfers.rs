@@ -6,6 +6,7 @@ use crate::fulfilment::waypoint::Waypoint;
 impl State {
     /// Counts a lot's pieces by where they are.
     pub(in crate::fulfilment) fn basic_whereabouts(&self, t: &Traveller, lot: &Booking) -> Whereabouts {
+        self.assert_replay();
         let rejected = |is_written_off: bool| -> u32 {
             let counts = |r: &&Rejection| {
                 r.lot == lot.id && is_written_off == matches!(r.remedy, Some(Remedy::Credit | Remedy::Remake))
@@ -188,6 +189,7 @@ impl State {
 
     /// Sends or returns the difference between the two ordered quantities.
     pub(in crate::fulfilment) fn reconcile_amended_legs(&self, t: &mut Traveller, old: &Booking) {
+        self.assert_replay();
         let new = self.bookings().get(&old.id);
         let same_stock = new.filter(|new| is_same_stock(&old.order, &new.order));
         t.transfers.retain(|leg| leg.lot != old.id || leg.sent_at != 0 || !leg.is_on_route || new.is_some());
@@ -216,6 +218,7 @@ impl State {
 
     /// The start of an accepted first job whose material the buyer has yet to deliver.
     pub(in crate::fulfilment) fn material_due(&self, t: &Traveller, lot: &Booking) -> Option<i64> {
+        self.assert_replay();
         t.job_of(lot.id, 0).filter(|job| {
             job.stage == JobStage::Accepted && job.counter.is_none() && last_started(lot).is_none()
         })?;

@@ -20,6 +20,7 @@ impl State {
         correction: Option<&Correction>,
         regime: Regime,
     ) {
+        self.assert_replay();
         let id = whole.first.id;
         let promise = promised(whole, self.ask_has_traveller(id), regime.has_fair_outcomes());
         self.sign_promise(whole, bill, &promise);
@@ -44,6 +45,7 @@ impl State {
     }
 
     pub(crate) fn charge_one_off(&mut self, lot: &Booking, operation: u32, member: MemberId, fen: i64) {
+        self.assert_replay();
         let item = Item { member: Some(member), ..item_of(Kind::OneOffCost, lot, operation as usize, None) };
         self.charge(item.clone(), item.payee(), lot.split(fen));
     }
@@ -55,6 +57,7 @@ impl State {
         k: usize,
         work: &Work,
     ) -> PricedSupplies {
+        self.assert_replay();
         let agreed = self.supplies_in_charge(lot, k);
         let earned = match (&lot.steps[k].progress, work.usage.map(|usage| usage.source)) {
             (Progress::Finished { pieces_good, .. }, Some(Source::Interrupted)) => {
@@ -68,6 +71,7 @@ impl State {
 
     /// Charges a cancelled lot once for the outside step that its blanks have left for.
     pub(crate) fn charge_step_before(&mut self, lot: &Booking, member: MemberId) {
+        self.assert_replay();
         let fen =
             self.supplies_in_charge(lot, 0).step_before_fen.min(self.promised_supplies(lot).step_before_fen);
         if fen > 0 {
@@ -81,6 +85,7 @@ impl State {
 
     /// Takes an outside step out of a cancelled lot's charge, unless the pieces have left for it.
     pub(in crate::ledger::rules) fn refund_unused_step(&mut self, lot: &Booking, k: usize, work: &mut Work) {
+        self.assert_replay();
         let fen = self.supplies_in_charge(lot, k).step_after_fen;
         if fen > 0 && lot.status == Status::Cancelled && !self.ask_has_left_for_step(lot.id, k as u32) {
             self.drop_step(lot.id, k, |priced| priced.step_after_fen = 0);

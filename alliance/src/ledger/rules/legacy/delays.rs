@@ -14,6 +14,7 @@ impl State {
         whole: Whole<'_>,
         bill: &mut Bill,
     ) -> (i64, i64) {
+        self.assert_replay();
         if bill.late_credit.is_none() && (bill.broken.is_none() || bill.delayed_by.is_none()) {
             let late = whole.current().find(|lot| lot.lateness_s() != Some(0));
             bill.delayed_by = late.and_then(|lot| {

@@ -12,8 +12,8 @@ use crate::state::State;
 
 /// A line's amounts once it is earned.
 #[derive(Default)]
-pub(super) struct Due {
-    pub(super) charged_fen: i64,
+pub(in crate::ledger::rules) struct Due {
+    pub(in crate::ledger::rules) charged_fen: i64,
     /// By operation.
     pub(super) refunds_fen: Vec<i64>,
 }
@@ -62,7 +62,7 @@ impl State {
         }
     }
 
-    pub(super) fn due(&self, whole: Whole<'_>, bill: &Bill, line: &Line) -> Due {
+    pub(in crate::ledger::rules) fn due(&self, whole: Whole<'_>, bill: &Bill, line: &Line) -> Due {
         let index = usize::from(line.lot.lot());
         let lot = &whole.lots[index];
         let fen = match line.kind {

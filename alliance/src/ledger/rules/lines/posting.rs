@@ -30,7 +30,7 @@ impl Loser {
     }
 }
 
-/// For readers that know only the released kinds.
+/// The note of a line's entries.
 fn label(kind: LineKind) -> &'static str {
     match kind {
         LineKind::Machining => "加工费 Machining",

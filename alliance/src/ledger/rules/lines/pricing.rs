@@ -72,7 +72,7 @@ fn remade_fen(whole: Whole<'_>, lot: &Booking, line: &Line, earlier: &[Line]) ->
 
 impl State {
     /// A booking's lines as it stands, without their entries.
-    pub(super) fn derive_lines(&self, whole: Whole<'_>, bill: &Bill) -> Vec<Line> {
+    pub(in crate::ledger::rules) fn derive_lines(&self, whole: Whole<'_>, bill: &Bill) -> Vec<Line> {
         let mut lots: Vec<_> = whole.lots.iter().zip(&bill.lots).collect();
         lots.sort_by_key(|(lot, _)| lot.is_remake);
 

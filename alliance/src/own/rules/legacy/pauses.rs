@@ -12,6 +12,7 @@ use std::sync::Arc;
 impl State {
     /// Lets pool work wait some minutes for a running own step, if its promise and reserve allow. Otherwise the own step pauses.
     pub(in crate::own::rules) fn let_own_step_finish(&mut self, machine: &MachineId, rest: Window) {
+        self.assert_replay();
         let next =
             self.stations().get(machine).and_then(|it| it.line.iter().find(|o| o.window().overlaps(&rest)));
         let next =

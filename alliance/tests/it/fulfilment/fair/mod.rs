@@ -4,8 +4,8 @@ mod causes;
 mod claims;
 mod deliveries;
 mod fixed_prices;
-mod frozen;
 mod lines;
+mod migration;
 mod money;
 mod pieces;
 mod play;
@@ -39,7 +39,6 @@ pub(super) fn fair(terms: CommercialTerms) -> Shop {
         ..machine("annex", "annex", MachineClass::Mill)
     };
     shop.alliance.lend(mill, &[(MONDAY, MONDAY + 300 * DAY)]);
-    shop.turn_on();
     shop
 }
 

@@ -256,33 +256,6 @@ fn a_refused_step_says_what_can_be_done_instead() {
 }
 
 #[test]
-fn the_switch_carries_open_bookings_over() {
-    let mut shop = Shop::with_terms(TERMS);
-    shop.book(sent_by_buyer(shaft(2)), &[("c", MONDAY + 6 * HOUR), ("b", MONDAY + 12 * HOUR)]);
-    shop.answer("bo", TodoKind::Send, Send);
-    let material = shop.leg(Cargo::Material);
-    shop.count("c", Receive, material, 12).unwrap();
-    assert!(
-        shop.step("c", CorrectCount, material, Some(11))
-            .unwrap_err()
-            .message
-            .english()
-            .contains("fair outcomes")
-    );
-    shop.turn_on();
-    assert_eq!(shop.to_send(), ["bo c 8"]);
-
-    let mut shop = Shop::with_terms(TERMS);
-    shop.book(shaft(3), &[("c", SOON + 2 * HOUR), ("b", MONDAY + 9 * HOUR), ("a", MONDAY + 15 * HOUR)]);
-    (0..2).for_each(|k| shop.make(k));
-    let before = shop.fen(["bo", "a", "b", "c", "op"]);
-    shop.turn_on();
-    assert_eq!((shop.fen(["bo", "a", "b", "c", "op"]), shop.to_send()), (before, vec!["b a 20".to_owned()]));
-    shop.make(2);
-    assert_eq!(shop.fen(["bo", "op"]), [shop.alliance.booking(&shop.id).promise.price.total_fen(), 0]);
-}
-
-#[test]
 fn a_finish_does_not_write_off_pieces_that_the_plant_before_still_holds() {
     let mut shop = booked(identity, &["a", "c"]);
     shop.make(0);
@@ -319,19 +292,6 @@ fn mistyped_spare_blanks_can_be_corrected_after_the_finish() {
     assert!(shop.step("bo", CorrectCount, material, Some(19)).is_err());
     shop.step("bo", CorrectCount, material, Some(20)).unwrap();
     assert_eq!(shop.to_send(), ["c bo 20"]);
-}
-
-#[test]
-fn a_short_receipt_from_before_the_switch_can_be_corrected() {
-    let mut shop = Shop::with_terms(TERMS);
-    shop.book(shaft(1), &[("c", MONDAY + 6 * HOUR)]);
-    shop.make(0);
-    shop.answer("c", TodoKind::Send, Send);
-    shop.count("bo", Receive, shop.leg(Cargo::Parts), 2).unwrap();
-    shop.turn_on();
-    assert_eq!(shop.fen(["bo", "c"]), [1200; 2]);
-    shop.step("bo", CorrectCount, shop.leg(Cargo::Parts), Some(20)).unwrap();
-    assert_eq!(shop.fen(["bo", "c"]), [12_000; 2]);
 }
 
 #[test]

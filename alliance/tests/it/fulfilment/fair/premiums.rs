@@ -109,7 +109,7 @@ fn a_repair_can_spend_the_unused_premium_on_top_of_the_policys_limit() {
     shop.report("c", down(TUESDAY + DAY)).unwrap();
 
     let state = &shop.alliance.state;
-    let limit_fen = i64::from(state.policy_extension().overtime_limit_fen);
+    let limit_fen = state.overtime_limit_fen();
     assert_eq!(state.rescue_budget_fen(shop.alliance.booking(&shop.id)), Some(limit_fen + 3000));
 }
 

@@ -1,0 +1,163 @@
+//! The raise to format 21. `scheduler/store/tests` also raises every recorded log.
+
+use super::supplies::{price, with_lists, with_supplied_order};
+use super::*;
+use millpool_alliance::registry::Policy;
+use millpool_alliance::{Format, State};
+
+const EVERYBODY: [&str; 5] = ["bo", "a", "b", "c", "op"];
+
+impl Shop {
+    /// In format 20, with these rules and without fair outcomes.
+    fn earlier(rules: Option<Rules>) -> Shop {
+        let mut shop = Shop::in_format(Format::V20, TERMS);
+        let policy = Policy { fulfilment: rules.map(Arc::new), ..shop.alliance.state.policy().clone() };
+        let change =
+            PolicyChange { expected_revision: policy.revision, policy, switches: Default::default() };
+        shop.run("op", Command::PolicyChange(change.into())).unwrap();
+        shop
+    }
+
+    fn without_fair_outcomes() -> Shop {
+        Shop::earlier(Some(Rules::of_format_17()))
+    }
+
+    fn raise(&mut self) {
+        let (fen, promise) = (self.fen(EVERYBODY), self.promise());
+        self.run("op", Command::RaiseFormat { to: Format::NEWEST }).unwrap();
+        assert_eq!((self.fen(EVERYBODY), self.promise()), (fen, promise));
+    }
+
+    fn promise(&self) -> Option<millpool_alliance::Promise> {
+        self.alliance.state.bookings().get(&self.id).map(|lot| lot.promise.clone())
+    }
+}
+
+/// Format 18 has an operation's supplies in its charge.
+fn supplied(plants: &[&str]) -> Shop {
+    with_supplied_order(with_lists(Shop::in_format(Format::V18, TERMS)), plants)
+}
+
+#[test]
+fn a_new_cluster_has_the_recommended_rules_and_keeps_them() {
+    let mut alliance = Alliance { state: State::default(), revision: 0, ..Alliance::empty() };
+    alliance.ok(operator(), Command::RaiseFormat { to: Format::NEWEST });
+    let policy = alliance.state.policy().clone();
+    assert_eq!(policy.fulfilment.as_deref(), Some(&Rules::recommended()));
+
+    let switched =
+        PolicyChange { policy: policy.clone(), switches: Default::default(), expected_revision: 0 };
+    let without = Command::PutPolicy { policy: Policy { fulfilment: None, ..policy }, expected_revision: 0 };
+    for command in [without, Command::PolicyChange(switched.into())] {
+        assert_eq!(alliance.refused(operator(), command).field, "policy.fulfilment");
+    }
+}
+
+#[test]
+fn a_policy_keeps_its_settings() {
+    let rules = Rules { review_s: 60, ..Rules::of_format_17() };
+    let mut shop = Shop::earlier(Some(rules.clone()));
+    shop.raise();
+    assert_eq!(shop.alliance.state.fulfilment_rules(), &rules);
+
+    let mut shop = Shop::in_format(Format::V20, TERMS);
+    shop.raise();
+    assert_eq!(shop.alliance.state.fulfilment_rules().overtime_limit_fen, 50_000);
+}
+
+#[test]
+fn supplies_that_were_charged_with_their_operation_are_not_charged_again() {
+    let mut shop = supplied(&["a", "c"]);
+    shop.make(0);
+    shop.answer("a", TodoKind::Send, Action::Send);
+    shop.raise();
+
+    shop.make(1);
+    shop.answer("c", TodoKind::Send, Action::Send);
+    assert_eq!(shop.fen(["bo", "op"]), [price(&shop), 0]);
+}
+
+#[test]
+fn a_promise_for_when_the_parts_can_leave_stays_one() {
+    let mut shop = supplied(&["a"]);
+    shop.raise();
+
+    let lot = shop.alliance.booking(&shop.id);
+    assert!(lot.order.supplies.delivery && !shop.alliance.state.promises_arrival(&lot.order, Some(shop.id)));
+    shop.make(0);
+    shop.answer("a", TodoKind::Send, Action::Send);
+    assert_eq!(shop.fen(["bo", "a"]), [32_000; 2]);
+}
+
+#[test]
+fn a_booking_without_a_traveller_goes_on_from_where_it_is() {
+    let mut shop = Shop::earlier(None);
+    shop.book(shaft(2), &[("c", SOON), ("b", MONDAY + 9 * HOUR)]);
+    shop.make(0);
+    shop.raise();
+    assert_eq!((shop.job("c").stage, shop.job("b").stage), (JobStage::Finished, JobStage::Accepted));
+    assert_eq!(shop.to_send(), ["c b 20"]);
+
+    shop.make(1);
+    assert_eq!(shop.fen(["bo", "op"]), [price(&shop), 0]);
+}
+
+#[test]
+fn a_finished_booking_without_a_traveller_asks_nothing_of_anybody() {
+    let mut shop = Shop::earlier(None);
+    shop.book(shaft(1), &[("c", SOON)]);
+    shop.make(0);
+    shop.raise();
+
+    assert_eq!(shop.t().todos, []);
+    assert_eq!(shop.alliance.state.order_stage(shop.id), Some(OrderStage::Accepted));
+}
+
+#[test]
+fn missing_material_stays_to_be_sent() {
+    let mut shop = Shop::without_fair_outcomes();
+    shop.book(sent_by_buyer(shaft(1)), &[("c", MONDAY + 6 * HOUR)]);
+    shop.answer("bo", TodoKind::Send, Action::Send);
+    shop.count("c", Action::Receive, shop.leg(Cargo::Material), 12).unwrap();
+
+    shop.raise();
+    assert_eq!(shop.to_send(), ["bo c 8"]);
+}
+
+#[test]
+fn a_short_receipt_can_be_corrected_afterwards() {
+    let mut shop = Shop::without_fair_outcomes();
+    shop.book(shaft(1), &[("c", MONDAY + 6 * HOUR)]);
+    shop.make(0);
+    shop.answer("c", TodoKind::Send, Action::Send);
+    shop.count("bo", Action::Receive, shop.leg(Cargo::Parts), 2).unwrap();
+
+    shop.raise();
+    assert_eq!(shop.fen(["bo", "c"]), [1200; 2]);
+    shop.step("bo", Action::CorrectCount, shop.leg(Cargo::Parts), Some(20)).unwrap();
+    assert_eq!(shop.fen(["bo", "c"]), [12_000; 2]);
+}
+
+#[test]
+fn a_channel_with_a_feishu_url_gets_its_kind() {
+    let origins = Rules::recommended().webhook_origins;
+    let mut shop = Shop::earlier(Some(Rules { webhook_origins: origins, ..Rules::of_format_17() }));
+    let channel = Channel {
+        name: "office".into(),
+        kind: ChannelKind::Dingtalk,
+        target: "https://open.feishu.cn/open-apis/bot/v2/hook/key".into(),
+        secret: String::new(),
+        language: String::new(),
+        delivered: 0,
+        last_error: String::new(),
+    };
+    let kind =
+        |shop: &Shop, name| shop.alliance.state.companies().get(&account(name)).unwrap().channels[0].kind;
+
+    shop.settings("a", |company| company.channels = vec![channel.clone()]).unwrap();
+    assert_eq!(kind(&shop, "a"), ChannelKind::Dingtalk);
+
+    shop.raise();
+    shop.settings("b", |company| company.channels = vec![channel]).unwrap();
+    assert_eq!([kind(&shop, "a"), kind(&shop, "b")], [ChannelKind::Feishu; 2]);
+}
