@@ -53,7 +53,6 @@ impl<'a> View<'a> {
         fn now() -> i64;
         fn revision() -> u64;
         fn plan_revision() -> u64;
-        fn tracks_floor() -> bool;
 
         // Capacity.
         fn policy() -> &'a Policy;

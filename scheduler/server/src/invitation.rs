@@ -3,11 +3,9 @@
 use crate::api::{self, Core};
 use crate::leadership::takes_writes;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use millpool_alliance::fulfilment::Rules;
 use millpool_alliance::people::{Credential, Person, login};
-use millpool_alliance::registry::{Policy, Role};
-use millpool_alliance::{Command, PrincipalId, State};
-use std::sync::Arc;
+use millpool_alliance::registry::Role;
+use millpool_alliance::{Command, PrincipalId};
 use std::time::Duration;
 
 const VALID_S: i64 = 7 * 86_400;
@@ -33,7 +31,7 @@ impl Invitation {
         })
     }
 
-    /// Stores the invitation, unless it has expired or an operator's account exists. A new alliance first gets the recommended policy.
+    /// Stores the invitation, unless it has expired or an operator's account exists.
     pub(crate) async fn store(self, core: Core) {
         let is_needed = || {
             let is_other = |person: &Person| person.role != Role::Operator && person.login != self.login;
@@ -46,10 +44,7 @@ impl Invitation {
                     invitation: Some(self.credential),
                     ..Person::new(self.login.clone(), self.login.clone(), Role::Operator, core.clock.now_s())
                 };
-                let command = core
-                    .consensus
-                    .with_view(|view| preset(&view.state.0))
-                    .unwrap_or_else(|| Command::PutPerson(Box::new(person)));
+                let command = Command::PutPerson(Box::new(person));
                 if let Err(error) = core.planner.execute(api::operator(), None, command).await {
                     tracing::debug!(%error, "the first operator is not invited yet");
                 }
@@ -57,13 +52,4 @@ impl Invitation {
             tokio::time::sleep(Duration::from_millis(300)).await;
         }
     }
-}
-
-/// Turns on the recommended rules, if the alliance lacks them and has no bookings.
-fn preset(state: &State) -> Option<Command> {
-    let is_new = state.policy().fulfilment.is_none() && state.bookings().is_empty();
-    let mut rules = Rules::recommended();
-    rules.webhook_origins.push("https://open.feishu.cn".into());
-    let policy = Policy { fulfilment: Some(Arc::new(rules)), ..state.policy().clone() };
-    is_new.then(|| api::preset_command(state, policy))
 }

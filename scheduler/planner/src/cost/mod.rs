@@ -84,7 +84,7 @@ fn plant_change_fen(state: View<'_>, to: &Move) -> Option<i64> {
     }
 
     let is_offered = |operation| state.committed_plant(to.booking, operation).is_some();
-    let is_under_way = state.tracks_floor() && (0..=to.operation).any(is_offered);
+    let is_under_way = (0..=to.operation).any(is_offered);
     let charges = if is_under_way { UNDER_WAY_FACTOR } else { 1 };
 
     let lot = state.bookings().get(&to.booking)?;

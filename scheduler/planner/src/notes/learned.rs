@@ -22,22 +22,13 @@ pub fn learned_notes(state: &State, buyer: &PrincipalId, order: &Order) -> Vec<N
 /// Warns of times that are far below what the order's blank suggests.
 fn short_times_note(state: View<'_>, buyer: &PrincipalId, order: &Order) -> Option<Note> {
     let times = state.short_times(buyer, order)?;
-    let warning = msg!(
+    let text = msg!(
         "note-times-below-estimate",
         "You entered {stated_s} s a piece, but a part of this size takes roughly {minutes} min from solid. Check the times, or \
-         ask plants for theirs.",
+         ask plants for theirs. With these times the plant reviews the job, and may decline it or ask for more.",
         stated_s = times.stated_s(),
         minutes = times.estimated_minutes()
     );
-
-    let text = match state.policy().fulfilment {
-        Some(_) => msg!(
-            "note-times-reviewed",
-            "{warning} With these times the plant reviews the job, and may decline it or ask for more.",
-            warning
-        ),
-        None => warning,
-    };
     Some(Note::new("TIMES_BELOW_ESTIMATE", text))
 }
 

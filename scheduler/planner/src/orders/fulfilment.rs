@@ -54,11 +54,8 @@ pub fn repaired(mut state: State, booking: BookingId) -> State {
     state
 }
 
-/// The notes of a quote under the fulfilment rules.
+/// A quote's notes on its scope, its plants and their reviews.
 pub fn notes(state: &State, buyer: &Caller, order: &Order, options: &[PlacementOption]) -> Vec<Note> {
-    if state.policy().fulfilment.is_none() {
-        return Vec::new();
-    }
     let mut notes = vec![Note::new("SCOPE", scope(state, order))];
     notes.extend(plant_notes(state, order, options));
     notes.extend(mass_note(order));
@@ -162,7 +159,7 @@ fn scope(state: &State, order: &Order) -> Message {
 fn plant_notes(state: &State, order: &Order, options: &[PlacementOption]) -> Vec<Note> {
     let (mut incomplete, mut areas) = (BTreeSet::new(), BTreeSet::new());
     let assignments = options.iter().flat_map(|option| option.candidate.seats.iter().zip(1..));
-    for ((machine, _), number) in assignments.filter(|_| state.policy().fulfilment.is_some()) {
+    for ((machine, _), number) in assignments {
         let Some(plant) = state.stations().get(machine).map(|station| &station.machine.plant) else {
             continue;
         };

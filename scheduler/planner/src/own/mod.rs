@@ -90,11 +90,7 @@ pub fn repair(state: &State, member: &MemberId, effort: Effort) -> Option<Edit> 
     let control = Control::default();
     let search = Search::new(state, effort, &control);
     let present = search.judge(state.own_edit(member, OwnChange::default()).ok()?).ok()?;
-    let best = if state.tracks_floor() {
-        room::by_waiting(&search, search.resequence(present.clone(), (0, 99)))
-    } else {
-        improve(&search, present.clone(), false).0
-    };
+    let best = room::by_waiting(&search, search.resequence(present.clone(), (0, 99)));
 
     is_worthwhile(&present, &best).then_some(best.edit)
 }

@@ -22,7 +22,7 @@ const OPERATIONS_MAX: usize = 16;
 
 /// The better of `alone` and a plan in which pool work waits for it.
 pub(super) fn by_waiting(search: &Search<'_>, alone: Candidate) -> Candidate {
-    if !search.state.tracks_floor() || alone.score.has_enough_time() {
+    if alone.score.has_enough_time() {
         return alone;
     }
 

@@ -71,15 +71,13 @@ impl Pool {
         if let Some(due) = state.pieces_due(order, k) {
             modes.iter_mut().for_each(|mode| mode.earliest = mode.earliest.max(self.tick_from(due)));
         }
-        if state.policy().fulfilment.is_some() {
-            for mode in modes {
-                let station = self.station(mode.machine);
-                let Some(reviewed) = state.review_ends(order, &station.machine) else { continue };
-                let ready = if k == 0 { state.material_arrives(order, reviewed) } else { reviewed };
-                // `within_notice` would look for gaps before a start that notice alone explains.
-                mode.earliest =
-                    self.tick_from(ready).max(mode.earliest + i64::from(!station.notices.is_empty()));
-            }
+
+        for mode in modes {
+            let station = self.station(mode.machine);
+            let Some(reviewed) = state.review_ends(order, &station.machine) else { continue };
+            let ready = if k == 0 { state.material_arrives(order, reviewed) } else { reviewed };
+            // `within_notice` would look for gaps before a start that notice alone explains.
+            mode.earliest = self.tick_from(ready).max(mode.earliest + i64::from(!station.notices.is_empty()));
         }
         Ok(())
     }

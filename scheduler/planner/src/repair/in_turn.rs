@@ -50,7 +50,7 @@ fn first_step(state: View<'_>, lot: &Booking) -> Option<usize> {
         && !lot.order.is_slot()
         && !awaits_promise(state, lot);
 
-    let may_queue = state.tracks_floor() && has_claim && is_online(state, lot) && !is_stranded;
+    let may_queue = has_claim && is_online(state, lot) && !is_stranded;
     first_movable_step(state, lot).filter(|_| may_queue)
 }
 

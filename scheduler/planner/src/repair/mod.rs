@@ -103,7 +103,7 @@ pub fn left_shift(
     lapsed: &mut LapsedOffers,
 ) -> Option<Command> {
     let state = View::of(state);
-    if !state.tracks_floor() || machines.is_empty() {
+    if machines.is_empty() {
         return None;
     }
 

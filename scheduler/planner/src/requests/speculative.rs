@@ -143,9 +143,9 @@ impl SpeculativeState {
         let is_short =
             |lot: &Arc<Booking>| !lot.is_open() && lot.steps.iter().any(|step| step.pieces_scrapped > 0);
         self.time_freed |= outcome.changes.bookings.values().any(is_short);
-        if self.state.tracks_floor() && changes_floor(&entry.command) {
+        if changes_floor(&entry.command) {
             self.changed.extend(outcome.changes.machines.iter().cloned());
-        } else if self.state.tracks_floor() {
+        } else {
             let lots = outcome.changes.bookings.values();
             self.changed
                 .extend(lots.filter_map(|lot| repair::queues::without_review(View::of(&self.state), lot)));
@@ -154,7 +154,7 @@ impl SpeculativeState {
 
     /// Notes the machines on which an earlier start was offered and not taken, at most once a minute.
     pub(crate) fn note_lapsed_starts(&mut self, now: i64) {
-        if self.state.tracks_floor() && now >= self.lapses_noted_at + TICK_S {
+        if now >= self.lapses_noted_at + TICK_S {
             self.lapses_noted_at = now;
             self.changed.extend(repair::queues::with_lapsed_start(View::of(&self.state.as_of(now))));
         }

@@ -287,7 +287,7 @@ pub(super) async fn get_policy(
     request: v1::GetPolicyRequest,
 ) -> Result<v1::GetPolicyResponse, Status> {
     let view = core.read(request.consistency).await?;
-    let mut policy = super::policy::shown(view.state.0.policy(), &view.state.0.policy_extension());
+    let mut policy = super::policy::shown(view.state.0.policy());
     if let Some(rules) =
         policy.commercial.as_mut().filter(|_| !matches!(caller.role, Role::Operator | Role::Auditor))
     {
@@ -309,27 +309,15 @@ pub(super) async fn put_policy(
 ) -> Result<v1::PutPolicyResponse, Status> {
     let body = v1::PutPolicyRequest { request_id: String::new(), ..request.clone() };
     let key = key(path::PutPolicy, &request.request_id, &body)?;
-    let keeps_rules = request.policy.as_ref().is_some_and(|policy| policy.commercial.is_none());
-    let keeps_fulfilment = request.policy.as_ref().is_some_and(|policy| policy.fulfilment.is_none());
-    let keeps_totp = request.policy.as_ref().is_some_and(|policy| policy.operators_need_totp.is_none());
-    let mut policy =
-        required("policy", request.policy).and_then(wire::read_policy).map_err(|r| refused(&r))?;
-    // The rules that a request leaves out stay as they are.
-    if keeps_rules {
-        policy.commercial = core.read(None).await?.state.0.policy().commercial.clone();
-    }
-    if keeps_totp {
-        policy.operators_need_totp = core.applied().policy().operators_need_totp;
-    }
-    if keeps_fulfilment {
-        policy.fulfilment = core.read(None).await?.state.0.policy().fulfilment.clone();
-    }
-    let state = core.read(None).await?.state.0.clone();
-    let extension = super::policy::requested(&state, body.policy.as_ref());
-    let command = super::policy::command(&state, policy, extension.clone(), request.expected_revision);
-    let outcome = core.execute(caller, key, command).await?;
+    let asked = required("policy", request.policy).map_err(|r| refused(&r))?;
+
+    let view = core.read(None).await?;
+    let command = super::policy::requested(view.state.0.policy(), asked)
+        .map(|policy| Command::PutPolicy { policy, expected_revision: request.expected_revision });
+    let outcome = core.execute_if(caller, key, command).await?;
+
     let policy = match &outcome.result {
-        Ok(Reply::Policy(policy)) => Some(super::policy::shown(policy, &extension)),
+        Ok(Reply::Policy(policy)) => Some(super::policy::shown(policy)),
         _ => None,
     };
     Ok(v1::PutPolicyResponse { header: Some(core.header(outcome.revision)), policy })

@@ -593,7 +593,7 @@ impl Session {
         self.applied_seq = *seq;
         metrics::counter!("millpool_agent_events_total").increment(count);
         let refused =
-            refused.iter().map(|(seq, reason)| agent_reports::refused_event(*seq, reason)).collect();
+            refused.iter().map(|event| agent_reports::refused_event(event.seq, &event.reason)).collect();
         let applied = v1::EventsApplied { seq: *seq, refused };
         self.send(writer, coordinator_message::Body::EventsApplied(applied)).await
     }

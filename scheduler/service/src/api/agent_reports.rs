@@ -4,7 +4,7 @@ use crate::wire::{Mapped as _, agent as wire};
 use millpool_alliance::progress::EVENTS_MAX;
 use millpool_alliance::reports::CountSource;
 use millpool_alliance::{Command, PlantId, Reason, Refusal, State};
-use millpool_messages::msg;
+use millpool_messages::{Message, msg};
 use millpool_proto::v1::{self, agent_event::What};
 
 /// The command for these events.
@@ -37,8 +37,8 @@ fn count_source(event: &v1::AgentEvent) -> CountSource {
     }
 }
 
-pub(super) fn refused_event(seq: u64, reason: &str) -> v1::RefusedEvent {
-    v1::RefusedEvent { seq, reason: reason.to_owned() }
+pub(super) fn refused_event(seq: u64, reason: &Message) -> v1::RefusedEvent {
+    v1::RefusedEvent { seq, reason: millpool_locales::dated(reason) }
 }
 
 /// The refusals whose acknowledgement may have been lost.

@@ -266,7 +266,7 @@ fn add_likely_route(state: &State, order: &Order, plant: &PlantId, answer: &mut 
     let plants = state.eligible_plants(order).unwrap_or_default();
     let Some(own) = plants.get(plant).and_then(likely) else { return };
     let can_cut = |class: &String| cutting.contains(&class.as_str());
-    let may_share = answer.size.is_some() && state.prices_by_lines() && !can_cut(&own);
+    let may_share = answer.size.is_some() && !can_cut(&own);
     let first = plants.values().filter_map(likely).filter(|class| may_share && can_cut(class)).min();
 
     answer.open_steps = Vec::from_iter(first.as_ref().map(|_| 0));

@@ -66,8 +66,8 @@ pub(super) fn resolve_order(state: &State, order: &mut v1::Order) -> Result<(), 
         }
     }
     if let Some(options) = &mut order.options {
-        let rules = state.policy().fulfilment.as_ref().filter(|_| options.first_article);
-        options.first_article_s = rules.map_or(0, |rules| rules.first_article_s);
+        options.first_article_s =
+            if options.first_article { state.fulfilment_rules().first_article_s } else { 0 };
     }
     Ok(())
 }

@@ -120,8 +120,7 @@ impl Core {
     /// Logs new refusals and the review of new bookings, if there are any. No report follows while the result is held.
     pub(super) async fn report_demand(&self) -> tokio::sync::MutexGuard<'_, Refusals> {
         let mut reported = self.insights.reported.lock().await;
-        let has_rules = self.consensus.with_view(|view| view.state.0.policy().fulfilment.is_some());
-        if !has_rules || !self.consensus.leadership().is_ready {
+        if !self.consensus.leadership().is_ready {
             return reported;
         }
         let (state, counted) = (self.applied(), self.insights.lock().refused.clone());

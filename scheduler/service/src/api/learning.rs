@@ -117,7 +117,7 @@ pub(super) async fn times(
     let state = &view.state.0;
     let mut response = v1::GetLearnedTimesResponse {
         header: Some(core.header(view.revision)),
-        is_applied: state.policy().fulfilment.as_ref().is_some_and(|rules| rules.learn_times),
+        is_applied: state.fulfilment_rules().learn_times,
         ..Default::default()
     };
     if let Some(buyer) = buyer {

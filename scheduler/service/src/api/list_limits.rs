@@ -99,7 +99,6 @@ fn row(rpc: &str, field: &str, sibling: impl Fn(&str) -> u64) -> Option<Limit> {
         (path::Explain, "order") if sibling("booking_id") > 0 => return None,
         (path::AnswerEnquiry, "route") if sibling("decline") > 0 => return None,
         (path::Act, "times") if sibling("action") != v1::Action::Counter as u64 => return None,
-        (path::PutPolicy, "policy.fulfilment.webhook_origins") if sibling("enabled") == 0 => return None,
         // An export also lists the orders that were completed long ago.
         (path::PlanOwnWork, "change.finish") => return None,
         // A row is refused on its own, in a successful response.

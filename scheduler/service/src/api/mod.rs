@@ -99,7 +99,6 @@ pub use millpool_scheduler_store::operator;
 pub use offline::plants_silent;
 pub use operations::{OPERATIONS, TABLE, add_services};
 pub use people::ALLIANCE;
-pub use policy::preset_command;
 pub use quota::{HELD_MAX, MemoryQuotas};
 pub use row::Operation;
 pub use sign_in::{NewSession, ResetMail};

@@ -74,11 +74,6 @@ pub(super) fn read_new(core: &Core, buyer: &Caller, order: Option<v1::Order>) ->
 pub(super) fn read_asked(core: &Core, buyer: &Caller, order: Option<v1::Order>) -> Result<Order, Refusal> {
     let mut order = read_for(core, Some(buyer), order)?;
     core.consensus.with_view(|view| view.state.0.check_booked_answer(&buyer.id, &order))?;
-    if order.options.as_ref().is_some_and(|options| options.first_article && options.first_article_s == 0) {
-        let accepted =
-            msg!("accepted-no-first-article", "false, until the operator turns on the fulfilment rules");
-        return Err(Refusal::of_field(Reason::InvalidField, "order.options.first_article", true, accepted));
-    }
     core.consensus.with_view(|view| view.state.0.add_exclusions(&buyer.id, &mut order));
     core.consensus.with_view(|view| view.state.0.fit_planned_times(&mut order));
     Ok(order)

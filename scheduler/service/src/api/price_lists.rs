@@ -69,8 +69,7 @@ pub(super) async fn offered(
 ) -> Result<v1::ListSuppliesResponse, Status> {
     let view = core.read(request.consistency).await?;
     let state = &view.state.0;
-    let is_on = state.policy().fulfilment.is_some() && state.policy_extension().fair_outcomes;
-    let plants = state.plants().values().filter(|plant| is_on && state.plant_takes_new_work(&plant.id));
+    let plants = state.plants().values().filter(|plant| state.plant_takes_new_work(&plant.id));
     let lists: Vec<_> = plants.filter_map(|plant| state.price_list(&plant.id)).collect();
     Ok(v1::ListSuppliesResponse {
         header: Some(core.header(view.revision)),

@@ -198,8 +198,7 @@ pub(super) fn option(state: &State, now: i64, order: &Order, option: &PlacementO
             ..listed
         }
     });
-    let one_off_fen =
-        order.booked_answer().filter(|_| state.prices_by_lines()).map_or(0, |it| it.one_off_fen);
+    let one_off_fen = order.booked_answer().map_or(0, |it| it.one_off_fen);
     let mut stations = c.seats.iter().filter_map(|(machine, _)| state.stations().get(machine));
     let is_estimated = stations.any(|station| state.policy().assumed_power_w(&station.machine) > 0);
 

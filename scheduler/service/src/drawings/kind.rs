@@ -3,8 +3,7 @@
 /// How many bytes [`media_type`] needs.
 pub(super) const HEAD_BYTES: usize = 4096;
 
-const IMAGE_TYPES: [&str; 6] =
-    ["image/png", "image/jpeg", "image/gif", "image/webp", "image/bmp", "image/tiff"];
+const IMAGE_TYPES: [&str; 5] = ["image/png", "image/jpeg", "image/gif", "image/webp", "image/bmp"];
 
 /// The media type that a file's name and content agree on, if it is a drawing's. Any image may have any image ending, because
 /// phones and chat programs rename them freely.
@@ -26,8 +25,16 @@ pub fn media_type(name: &str, head: &[u8]) -> Option<&'static str> {
         "pdf" => has(b"%PDF-").then_some("application/pdf"),
         "step" | "stp" => has(b"ISO-10303-21").then_some("model/step"),
         "dxf" => (has(b"SECTION") || has(b"AutoCAD Binary DXF")).then_some("image/vnd.dxf"),
+        _ if is_tiff(head) => Some("image/tiff"),
         _ => infer::get(head).map(|kind| kind.mime_type()).filter(|found| IMAGE_TYPES.contains(found)),
     }
+}
+
+/// Shows `infer` only the 8 bytes of a TIFF's header. It would refuse a file whose data starts with `C`, or has `R` next, as if
+/// either letter alone were the mark of a Canon raw file.
+fn is_tiff(head: &[u8]) -> bool {
+    let Some(header) = head.get(..8) else { return false };
+    infer::image::is_tiff(&[header, &[0; 2]].concat()) && !infer::image::is_cr2(head)
 }
 
 #[cfg(test)]
@@ -45,5 +52,20 @@ mod tests {
         for name in ["a.pdf", "a.step", "a.dxf", "a.png", "a"] {
             assert_eq!(media_type(name, b"<svg onload=alert(1)>"), None, "{name}");
         }
+    }
+
+    #[test]
+    fn a_tiff_may_start_with_any_pixels_but_a_canon_raw_file_is_no_drawing() {
+        for header in [b"II*\0\x20\0\0\0", b"MM\0*\0\0\0\x20"] {
+            for data in [b"\0\0\0", b"C\0\0", b"\0R\0", b"CR\0"] {
+                assert_eq!(
+                    media_type("a.tif", &[&header[..], data].concat()),
+                    Some("image/tiff"),
+                    "{data:?}"
+                );
+            }
+        }
+
+        assert_eq!(media_type("a.tif", b"II*\0\x10\0\0\0CR\x02\0"), None);
     }
 }

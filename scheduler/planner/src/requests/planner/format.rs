@@ -1,7 +1,7 @@
 //! What a leader does while the state has an older format than its own.
 //!
 //! It plans by one set of rules, those of its own format. So until it has raised the format it plans nothing, and logs only the
-//! facts that cannot wait. Other writers are told to retry.
+//! facts that cannot wait, and what stops a machine or withdraws access. Other writers are told to retry.
 
 use super::Planner;
 use crate::failure::Failure;
@@ -9,7 +9,8 @@ use crate::requests::request::{Intent, Write};
 use crate::requests::upgrade::supported_above;
 use millpool_alliance::fulfilment::Fulfil;
 use millpool_alliance::ledger::{Billing, Key};
-use millpool_alliance::people::AccessChange;
+use millpool_alliance::people::{AccessChange, Person};
+use millpool_alliance::remote::Verb;
 use millpool_alliance::{Command, Entry, Format, State};
 use std::time::Duration;
 
@@ -99,11 +100,26 @@ fn cannot_wait(command: &Command, has_request_id: bool, format: Format) -> bool 
         _ if format < Format::PREVIOUS => false,
         Command::AttachAgent { .. } | Command::Report { .. } | Command::ReportManually { .. } => true,
         Command::Fulfil(fulfil) => matches!(**fulfil, Fulfil::Report(_)),
-        // People must sign in to report, or to see the cluster's status. An administrator's changes have request ids.
-        Command::PutPerson(_) => !has_request_id,
-        Command::Access(change) => matches!(**change, AccessChange::PutPerson(..)) && !has_request_id,
+        Command::CloseSession { .. } | Command::RevokePrincipal { .. } | Command::RemovePerson(_) => true,
+        Command::Operate(asked) => holds_machine_back(asked.verb),
+        Command::PutPerson(person) => is_urgent(person, has_request_id),
+        Command::Access(change) => match &**change {
+            AccessChange::PutPerson(person, _) => is_urgent(person, has_request_id),
+            AccessChange::RemovePerson(..) | AccessChange::RevokeToken(_) => true,
+            AccessChange::PutToken(_) | AccessChange::SetStatus(_) | AccessChange::Link { .. } => false,
+        },
         _ => false,
     }
+}
+
+/// Whether a remote command stops a job, pauses it, or withdraws the permission to run it.
+fn holds_machine_back(verb: Verb) -> bool {
+    matches!(verb, Verb::Cancel | Verb::Pause | Verb::RevokeStart | Verb::Stop | Verb::Abort | Verb::Withdraw)
+}
+
+/// Whether a change disables a person, or is their own, such as a sign-in. An administrator's changes have request ids.
+fn is_urgent(person: &Person, has_request_id: bool) -> bool {
+    person.disabled || !has_request_id
 }
 
 #[cfg(test)]
@@ -111,10 +127,11 @@ mod tests {
     use super::*;
     use millpool_alliance::command::{Event, Happening};
     use millpool_alliance::fulfilment::{Act, Action, DatedReport};
-    use millpool_alliance::people::{Person, Profile};
+    use millpool_alliance::people::Profile;
     use millpool_alliance::registry::Role;
+    use millpool_alliance::remote::Asked;
     use millpool_alliance::sample::{machine_id, started};
-    use millpool_alliance::{BookingId, PlanKind, PlantId};
+    use millpool_alliance::{BookingId, MemberId, PlanKind, PlantId, PrincipalId, SessionId};
 
     fn booking() -> BookingId {
         BookingId::numbered(1)
@@ -172,6 +189,55 @@ mod tests {
         }
     }
 
+    fn operate(verb: Verb) -> Command {
+        Command::Operate(Asked {
+            session: SessionId::numbered(1),
+            verb,
+            program: String::new(),
+            sha256: None,
+            bytes: 0,
+            consent_s: 0,
+            valid_s: 10,
+        })
+    }
+
+    #[test]
+    fn a_machine_can_be_stopped_but_not_started() {
+        use Verb::*;
+
+        let close = Command::CloseSession { session: SessionId::numbered(1), because: String::new() };
+        for command in
+            [Cancel, Pause, RevokeStart, Stop, Abort, Withdraw].map(operate).into_iter().chain([close])
+        {
+            assert!(cannot_wait(&command, true, Format::PREVIOUS), "{command:?}");
+            assert!(!cannot_wait(&command, true, Format::OLDEST), "{command:?}");
+        }
+
+        for verb in [Store, Update, Clear, Start, Resume, Put, Release, Discard, Consent] {
+            assert!(!cannot_wait(&operate(verb), true, Format::PREVIOUS), "{verb:?}");
+        }
+    }
+
+    #[test]
+    fn access_can_be_withdrawn() {
+        let person = Person::new("ada".into(), "Ada".into(), Role::Operator, 0);
+        let disabled = Box::new(Person { disabled: true, ..person });
+        let access = |change| Command::Access(Box::new(change));
+        let commands = [
+            Command::RevokePrincipal { role: Role::Agent, id: PrincipalId::trusted("north") },
+            Command::RemovePerson("ada".into()),
+            Command::PutPerson(disabled.clone()),
+            access(AccessChange::PutPerson(disabled, Profile::default())),
+            access(AccessChange::RemovePerson("ada".into(), vec![[1; 32]])),
+            access(AccessChange::RevokeToken([1; 32])),
+        ];
+
+        for command in commands {
+            assert!(cannot_wait(&command, true, Format::PREVIOUS), "{command:?}");
+            assert!(!cannot_wait(&command, true, Format::OLDEST), "{command:?}");
+        }
+    }
+
     #[test]
     fn plans_and_agreements_wait() {
         let repair = Command::CommitPlan {
@@ -185,7 +251,8 @@ mod tests {
             Command::Confirm { booking: booking() },
             Command::Cancel { booking: booking(), reason: String::new() },
             Command::act(Act::new(booking(), Action::OpenDrawing, 1)),
-            Command::RemovePerson("ada".into()),
+            Command::OpenSession { booking: booking(), operation: 0 },
+            Command::Access(Box::new(AccessChange::Link { member: MemberId::trusted("north"), buyer: None })),
         ];
 
         for command in commands {

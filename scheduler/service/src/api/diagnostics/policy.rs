@@ -5,7 +5,7 @@ use millpool_alliance::State;
 use millpool_messages::{List, Message, msg};
 
 pub(super) fn findings(state: &State) -> Vec<Finding> {
-    missing_terms(state).into_iter().chain(rules_off(state)).collect()
+    missing_terms(state).into_iter().chain(settings_off(state)).collect()
 }
 
 /// The names of the settings that are off, if there are any.
@@ -36,23 +36,22 @@ fn missing_terms(state: &State) -> Option<Finding> {
     Some(Finding::warning(Subject::Policy, what, remedy))
 }
 
-fn rules_off(state: &State) -> Option<Finding> {
-    let extension = state.policy_extension();
+fn settings_off(state: &State) -> Option<Finding> {
     let rules = state.fulfilment_rules();
     let names = names_off([
-        (state.policy().fulfilment.is_some(), msg!("doctor-policy-fulfilment", "fulfilment rules")),
-        (extension.fair_outcomes, msg!("doctor-policy-fair", "fair outcomes")),
-        (extension.adaptive_reserves, msg!("doctor-policy-reserves", "adaptive reserves")),
-        (extension.overtime_limit_fen > 0, msg!("doctor-policy-overtime", "repairs with overtime")),
+        (state.overtime_limit_fen() > 0, msg!("doctor-policy-overtime", "repairs with overtime")),
         (rules.service_level_bp > 0, msg!("doctor-policy-service-level", "service level")),
         (rules.learn_times, msg!("doctor-policy-learning", "learned times")),
     ])?;
 
-    let what =
-        msg!("doctor-rules-off", "Recommended rules that are off: {names}", names = List::new(names, ", "));
+    let what = msg!(
+        "doctor-settings-off",
+        "Recommended settings that are off: {names}",
+        names = List::new(names, ", ")
+    );
     let remedy = msg!(
-        "doctor-rules-off-remedy",
-        "Turn them on in the settings, or reset all rules with `millpool policy preset recommended`"
+        "doctor-settings-off-remedy",
+        "Change them in the policy, or restore all recommended values with `millpool policy preset recommended`"
     );
     Some(Finding::warning(Subject::Policy, what, remedy))
 }

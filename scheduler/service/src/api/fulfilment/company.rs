@@ -91,6 +91,7 @@ pub(crate) async fn put(
     })
 }
 
+/// Restores the recommended settings. The grid's origin and the webhooks' origins belong to the alliance, and stay.
 pub(crate) async fn apply_preset(
     core: Core,
     caller: Caller,
@@ -105,11 +106,11 @@ pub(crate) async fn apply_preset(
     let Rules { grid_origin, webhook_origins, .. } = read.state.0.fulfilment_rules().clone();
     let rules = Rules { grid_origin, webhook_origins, ..Rules::recommended() };
     let policy = Policy { fulfilment: Some(Arc::new(rules)), ..read.state.0.policy().clone() };
-    let outcome = core.execute(caller, key, crate::api::preset_command(&read.state.0, policy)).await?;
+    let command = Command::PutPolicy { expected_revision: policy.revision, policy };
+    let outcome = core.execute(caller, key, command).await?;
+
     let policy = match &outcome.result {
-        Ok(Reply::Policy(policy)) => {
-            Some(crate::api::policy::shown(policy, &core.applied().policy_extension()))
-        }
+        Ok(Reply::Policy(policy)) => Some(crate::api::policy::shown(policy)),
         _ => None,
     };
     Ok(v1::ApplyPresetResponse { header: Some(core.header(outcome.revision)), policy })

@@ -156,8 +156,7 @@ fn untracked_refusal(state: &State, caller: &Caller, id: BookingId) -> Option<Re
         return None;
     }
 
-    let is_held = booking.status() == v1::BookingStatus::Held;
-    let accepted = if is_held && state.policy().fulfilment.is_some() {
+    let accepted = if booking.status() == v1::BookingStatus::Held {
         msg!(
             "accepted-confirmed-for-steps",
             "a confirmed booking; this one is only held, so its buyer must confirm it first"
@@ -165,9 +164,7 @@ fn untracked_refusal(state: &State, caller: &Caller, id: BookingId) -> Option<Re
     } else {
         msg!(
             "accepted-tracked-booking",
-            "a booking that was confirmed under the fulfilment rules; this one was not, so it has no steps or messages. \
-             Report its work with 'millpool report'. The operator turns the rules on for new bookings with \
-             'millpool policy preset recommended'"
+            "a booking that has steps; this one is closed, and has no record of steps or messages"
         )
     };
     Some(Refusal::of_field(Reason::UnknownId, "booking_id", id, accepted))

@@ -48,7 +48,6 @@ pub(super) fn fulfilment(state: &State, caller: &Caller, id: BookingId) -> Optio
     let purchase_number =
         if shown_order.reference.is_empty() { "" } else { state.purchase_number(whole.first) };
 
-    let has_lines = state.price_lines(id).is_some();
     let unread = state.unread().from((id.whole(), 0)).take_while(|(key, _)| key.0 == id.whole());
     Some(v1::Fulfilment {
         unread: unread.filter_map(|(_, it)| super::inbox::shown(state, caller, it)).collect(),
@@ -58,16 +57,12 @@ pub(super) fn fulfilment(state: &State, caller: &Caller, id: BookingId) -> Optio
         status: wire::status(whole.status()).into(),
         promised_by_s: state.promised_by(whole),
         stage: state.order_stage(id).map_or(0, |stage| stage.wire()),
-        price_fen: if is_plant {
-            0
-        } else {
-            state.maximum_fen(whole) + if has_lines { 0 } else { shown.price_fen }
-        },
+        price_fen: if is_plant { 0 } else { state.maximum_fen(whole) },
         price_lines: wire::price_lines(
             state.promised_lines(id).filter(|_| !is_plant && state.viewer().sees_money()),
             |line| line.most_fen,
         ),
-        allows_fixed_price: has_lines,
+        allows_fixed_price: true,
         ..shown
     })
 }
@@ -85,7 +80,7 @@ pub(super) fn purchase(state: &State, caller: &Caller, id: BookingId) -> Vec<v1:
     [own].into_iter().chain(others).flat_map(|view| view.delivery_lines()).take(DELIVERY_LINES_MAX).collect()
 }
 
-/// The caller's jobs of a lot without a traveller, from its plan.
+/// The caller's jobs of a lot without a traveller, from its plan: a hold, or a booking that an earlier release has closed.
 pub(super) fn untracked_jobs(state: &State, caller: &Caller, lot: &Booking) -> Vec<v1::PlantJob> {
     let plant = |k: usize| {
         state.plants().get(&state.stations().get(&lot.steps[k].place.as_ref()?.machine)?.machine.plant)
@@ -267,7 +262,7 @@ impl<'a> View<'a> {
         self.t.jobs.iter().filter(|job| self.sees(job.id))
     }
 
-    /// All but the booking's own fields; the price is that of the one-off costs.
+    /// All but the booking's own fields.
     fn whole(&self) -> v1::Fulfilment {
         let View { state, t, party, .. } = self;
         let mut jobs: Vec<&Job> = self.jobs().collect();
@@ -289,16 +284,11 @@ impl<'a> View<'a> {
         let sees_drawings = party.sees_all() || party.job_with_drawings(t).is_some();
         v1::Fulfilment {
             is_tracked: true,
-            has_fair_outcomes: outcome.is_some(),
+            has_fair_outcomes: true,
             waits: outcome.as_ref().map(OutcomeView::waits).unwrap_or_default(),
             delays: outcome.as_ref().map(OutcomeView::delays).unwrap_or_default(),
             claims: outcome.as_ref().map(OutcomeView::claims).unwrap_or_default(),
             movements: outcome.as_ref().map(OutcomeView::movements).unwrap_or_default(),
-            price_fen: t
-                .jobs
-                .iter()
-                .map(|job| if job.is_current() { job.one_off_fen } else { job.one_off_charged_fen })
-                .sum(),
             jobs: jobs.into_iter().map(|job| self.job(job)).collect(),
             transfers: transfers.into_iter().map(|leg| self.transfer(leg)).collect(),
             lots: (0..t.lots.len() as u8).filter_map(|index| self.lot(t.booking.with_lot(index))).collect(),
@@ -518,7 +508,7 @@ impl<'a> View<'a> {
             accept_by_s: tracked.accept_by,
             accepted_at_s: tracked.accepted_at,
             actions: self.actions(tracked.id),
-            allows_wanted_remedy: self.state.allows_wanted_remedy(lot.id),
+            allows_wanted_remedy: true,
             is_remake: lot.is_remake,
             promised_by_s: lot.promise.by,
         })

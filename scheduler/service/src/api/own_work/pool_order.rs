@@ -38,11 +38,11 @@ pub(super) fn build<'a>(
         own.completion_from(of, steps.end, ready.max(now)).map_or(0, |end| floor_tick(end - ready.max(now)));
 
     let route = steps.map(|k| operation(state, of, k, class(state, own, of, k, wanted)?));
-    let mut options =
-        v1::OrderOptions { excluded_members: vec![own.book.member.to_string()], ..Default::default() };
-    if state.policy().fulfilment.is_some() {
-        options.set_material_supply(v1::MaterialSupply::BuyerSends);
-    }
+    let options = v1::OrderOptions {
+        excluded_members: vec![own.book.member.to_string()],
+        material_supply: v1::MaterialSupply::BuyerSends.into(),
+        ..Default::default()
+    };
     Ok(v1::Order {
         reference: of.record.id().to_string(),
         quantity: of.route[from].pieces,
