@@ -155,14 +155,7 @@ fn lost_hours(found: &v1::GetLostHoursResponse, output: &mut Output) -> Result<(
         ]);
     }
     sheet.drop_if_empty(&["REQUIREMENT"]);
-    table(
-        &format!(
-            "Work booked under the fulfilment rules since {}",
-            display::time(found.since_s, &output.clock)
-        ),
-        &sheet,
-        output,
-    )?;
+    table(&format!("Work booked since {}", display::time(found.since_s, &output.clock)), &sheet, output)?;
     scarce_machines(&found.scarce_machines, output)
 }
 

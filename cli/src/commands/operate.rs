@@ -2,7 +2,7 @@
 
 use super::Context;
 use super::pages::{LimitArgs, gather, notice_rest};
-use super::policy_setting::Setting;
+use super::policy_setting;
 use super::put::PutArgs;
 use super::repeat::RepeatArgs;
 use crate::display;
@@ -287,27 +287,13 @@ Example:
   $EDITOR policy.json
   millpool policy put --file policy.json")]
     Put(PutArgs),
-    /// Turn on jobs, transfers, inspection, fair outcomes and adaptive reserves for new bookings
+    /// Restore the recommended settings of the fulfilment rules
+    #[command(after_help = "\
+The grid's origin, the webhook origins and the rest of the policy stay as they are.")]
     Preset {
         /// The preset
         #[arg(value_parser = ["recommended"])]
         name: String,
-        #[command(flatten)]
-        repeat: RepeatArgs,
-    },
-    /// Switch the rules for counted pieces, disagreements, recorded delays and stopping; 'on' carries open bookings over
-    FairOutcomes {
-        /// The new setting
-        #[arg(value_parser = ["on", "off"])]
-        setting: String,
-        #[command(flatten)]
-        repeat: RepeatArgs,
-    },
-    /// Switch reserves that follow measured overruns, breakdowns and missed promises
-    AdaptiveReserves {
-        /// The new setting
-        #[arg(value_parser = ["on", "off"])]
-        setting: String,
         #[command(flatten)]
         repeat: RepeatArgs,
     },
@@ -328,27 +314,26 @@ fn limit_fen(text: &str) -> Result<u32, Message> {
 
 /// Runs `policy`.
 pub(crate) async fn policy(command: &PolicyCommand, context: &mut Context<'_>) -> Result<(), Failure> {
-    let (setting, repeat) = match command {
-        PolicyCommand::Get => return get_policy(context).await,
-        PolicyCommand::Put(args) => return put_policy(args, context).await,
-        PolicyCommand::Preset { name, repeat } => return apply_preset(name, repeat, context).await,
-        PolicyCommand::FairOutcomes { setting, repeat } => (Setting::FairOutcomes(setting == "on"), repeat),
-        PolicyCommand::AdaptiveReserves { setting, repeat } => {
-            (Setting::AdaptiveReserves(setting == "on"), repeat)
-        }
-        PolicyCommand::OvertimeLimit { fen, repeat } => (Setting::OvertimeLimitFen(*fen), repeat),
-    };
+    match command {
+        PolicyCommand::Get => get_policy(context).await,
+        PolicyCommand::Put(args) => put_policy(args, context).await,
+        PolicyCommand::Preset { name, repeat } => apply_preset(name, repeat, context).await,
+        PolicyCommand::OvertimeLimit { fen, repeat } => set_overtime_limit(*fen, repeat, context).await,
+    }
+}
 
-    let answer = setting.put(repeat, context).await?;
+async fn set_overtime_limit(fen: u32, repeat: &RepeatArgs, context: &mut Context<'_>) -> Result<(), Failure> {
+    let answer = policy_setting::put_overtime_limit(fen, repeat, context).await?;
     context.output.answer("PutPolicyResponse", &answer, |output| show_policy(answer.policy.as_ref(), output))
 }
 
 async fn apply_preset(name: &str, repeat: &RepeatArgs, context: &mut Context<'_>) -> Result<(), Failure> {
     let request = ApplyPresetRequest { request_id: context.request(repeat).0, name: name.to_owned() };
     let response = context.client()?.apply_preset(request).await?;
-    context
-        .output
-        .answer("ApplyPresetResponse", &response, |output| show_policy(response.policy.as_ref(), output))
+    context.output.answer("ApplyPresetResponse", &response, |output| {
+        output.line("Restored the recommended settings of the fulfilment rules.\n")?;
+        show_policy(response.policy.as_ref(), output)
+    })
 }
 
 async fn get_policy(context: &mut Context<'_>) -> Result<(), Failure> {
@@ -363,7 +348,7 @@ async fn put_policy(args: &PutArgs, context: &mut Context<'_>) -> Result<(), Fai
     };
 
     let (request_id, clock) = context.request(&args.repeat);
-    let file = super::policy_setting::read_file(path, &clock)?;
+    let file = policy_setting::read_file(path, &clock)?;
     let revision = match file.saved_revision {
         Some(saved) => saved,
         None => client.get_policy(Default::default()).await?.policy.unwrap_or_default().revision,
@@ -419,7 +404,7 @@ fn show_policy(policy: Option<&Policy>, output: &mut Output) -> Result<(), Failu
         output.line("\nCommercial rules ('millpool terms' changes them)")?;
         output.particulars(&super::billing::terms::rule_rows(rules))?;
     }
-    if let Some(rules) = policy.fulfilment.as_ref().filter(|rules| rules.enabled) {
+    if let Some(rules) = &policy.fulfilment {
         output.line("\nFulfilment rules (--json shows all)")?;
         output.particulars(&fulfilment_rows(rules))?;
     }
@@ -447,17 +432,11 @@ fn fulfilment_rows(rules: &FulfilmentRules) -> Vec<(&'static str, String)> {
         start_minute: rules.workday_start_s / 60,
         end_minute: rules.workday_end_s / 60,
     };
-    let fair_outcomes = if rules.fair_outcomes() {
-        "on"
-    } else {
-        "off; turn them on with 'millpool policy fair-outcomes on'"
-    };
     let overtime_limit = match rules.overtime_limit_fen() {
         0 => "no overtime is bought to save a promise".to_owned(),
         fen => format!("{} to save one promise", display::money(fen.into())),
     };
     vec![
-        ("fair outcomes", fair_outcomes.to_owned()),
         ("working time", display::shift(&hours)),
         ("offer ahead of material", working(rules.offer_ahead_s)),
         ("review of an offer", working(rules.review_s)),
@@ -472,7 +451,6 @@ fn fulfilment_rows(rules: &FulfilmentRules) -> Vec<(&'static str, String)> {
             if rules.service_level_bp > 0 { display::percent(rules.service_level_bp) } else { "none".into() },
         ),
         ("assumed time spread", display::percent(rules.time_spread_bp)),
-        ("adaptive reserves", if rules.adaptive_reserves() { "on" } else { "off" }.into()),
         ("overtime limit", overtime_limit),
         ("plans with", if rules.learn_times { "learned times" } else { "stated times" }.into()),
         (

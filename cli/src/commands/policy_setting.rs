@@ -1,70 +1,30 @@
-//! Changing one fulfilment rule, or restoring a whole policy.
+//! Changing the overtime limit, or restoring a whole policy.
 
 use super::Context;
 use super::repeat::RepeatArgs;
 use crate::failure::Failure;
 use crate::json;
-use millpool_proto::v1::{FulfilmentRules, GetPolicyRequest, Policy, PutPolicyRequest, PutPolicyResponse};
+use millpool_proto::v1::{GetPolicyRequest, Policy, PutPolicyRequest, PutPolicyResponse};
 use millpool_tables::values::Clock;
 use std::path::Path;
 
-/// A rule with its new value.
-#[derive(Clone, Copy)]
-pub(super) enum Setting {
-    FairOutcomes(bool),
-    AdaptiveReserves(bool),
-    OvertimeLimitFen(u32),
-}
-
-impl Setting {
-    /// Writes nothing if the policy has this setting already, so the command is safe to repeat.
-    pub(super) async fn put(
-        self,
-        repeat: &RepeatArgs,
-        context: &mut Context<'_>,
-    ) -> Result<PutPolicyResponse, Failure> {
-        let (client, name) = (context.client()?, self.name());
-        let read = client.get_policy(GetPolicyRequest::default()).await?;
-        let mut policy = read.policy.unwrap_or_default();
-        if self.is_in(&policy) {
-            return Ok(PutPolicyResponse { header: read.header, policy: Some(policy) });
-        }
-        let Some(rules) = policy.fulfilment.as_mut().filter(|rules| rules.enabled) else {
-            return Err(Failure::Usage(format!(
-                "{name} need the fulfilment rules; 'millpool policy preset recommended' turns both on"
-            )));
-        };
-        self.apply(rules);
-        let (request_id, expected_revision) = (context.request(repeat).0, policy.revision);
-        Ok(client
-            .put_policy(PutPolicyRequest { request_id, expected_revision, policy: Some(policy) })
-            .await?)
+/// Writes nothing if the policy has this limit already, so the command is safe to repeat.
+pub(super) async fn put_overtime_limit(
+    fen: u32,
+    repeat: &RepeatArgs,
+    context: &mut Context<'_>,
+) -> Result<PutPolicyResponse, Failure> {
+    let client = context.client()?;
+    let read = client.get_policy(GetPolicyRequest::default()).await?;
+    let mut policy = read.policy.unwrap_or_default();
+    let rules = policy.fulfilment.get_or_insert_default();
+    if rules.overtime_limit_fen() == fen {
+        return Ok(PutPolicyResponse { header: read.header, policy: Some(policy) });
     }
 
-    fn name(self) -> &'static str {
-        match self {
-            Self::FairOutcomes(_) => "fair outcomes",
-            Self::AdaptiveReserves(_) => "adaptive reserves",
-            Self::OvertimeLimitFen(_) => "repairs with overtime",
-        }
-    }
-
-    fn is_in(self, policy: &Policy) -> bool {
-        let rules = policy.fulfilment.clone().unwrap_or_default();
-        match self {
-            Self::FairOutcomes(is_on) => rules.fair_outcomes() == is_on,
-            Self::AdaptiveReserves(is_on) => rules.adaptive_reserves() == is_on,
-            Self::OvertimeLimitFen(fen) => rules.overtime_limit_fen() == fen,
-        }
-    }
-
-    fn apply(self, rules: &mut FulfilmentRules) {
-        match self {
-            Self::FairOutcomes(is_on) => rules.fair_outcomes = Some(is_on),
-            Self::AdaptiveReserves(is_on) => rules.adaptive_reserves = Some(is_on),
-            Self::OvertimeLimitFen(fen) => rules.overtime_limit_fen = Some(fen),
-        }
-    }
+    rules.overtime_limit_fen = Some(fen);
+    let (request_id, expected_revision) = (context.request(repeat).0, policy.revision);
+    Ok(client.put_policy(PutPolicyRequest { request_id, expected_revision, policy: Some(policy) }).await?)
 }
 
 /// What `policy put` reads.
@@ -97,8 +57,7 @@ fn state_what_is_off(saved: &mut Policy) {
     saved.commercial.get_or_insert_default();
     saved.operators_need_totp.get_or_insert(false);
 
-    let rules = saved.fulfilment.get_or_insert_default();
-    rules.fair_outcomes.get_or_insert(false);
-    rules.adaptive_reserves.get_or_insert(false);
-    rules.overtime_limit_fen.get_or_insert(0);
+    if let Some(rules) = &mut saved.fulfilment {
+        rules.overtime_limit_fen.get_or_insert(0);
+    }
 }

@@ -1,4 +1,4 @@
-//! Tests of `act`, `report`, `track`, `todo`, dry runs and the switch for fair outcomes.
+//! Tests of `act`, `report`, `track`, `todo` and dry runs.
 
 use crate::fake::pool::{Pool, Ran};
 use crate::fake::sample::{self, NOW_S};
@@ -220,10 +220,8 @@ async fn each_step_sends_its_own_fields() {
 #[tokio::test]
 async fn an_unclear_step_is_not_sent() {
     let pool = pool();
-    pool.cluster.state.lock().unwrap().fulfilment.has_fair_outcomes = false;
     for (action, flags, told) in [
         ("send", "--pieces 0", "a whole number from 1"),
-        ("send", "--pieces 4", "--pieces 4: without fair outcomes, all 10 pieces travel together"),
         ("correct-count", "--reason why", "--pieces <N>"),
         ("report-lost", "--pieces 0 --reason why", "a whole number from 1"),
         ("report-lost", "--pieces 1", "--text <TEXT>"),
@@ -398,19 +396,18 @@ async fn show_and_list_give_a_stage_that_says_more_than_the_status() {
 }
 
 #[tokio::test]
-async fn fair_outcomes_are_switched_and_the_rest_of_the_policy_stays() {
-    let pool = Pool::new();
-    let ran = run(&pool, "policy fair-outcomes on").await;
-    assert!(ran.exit_code == 2 && ran.notices.contains("policy preset recommended"), "{}", ran.notices);
+async fn an_untracked_booking_says_why_it_has_no_timeline() {
+    let pool = pool();
+    for (status, reason) in [
+        (BookingStatus::Held, "A hold has no transfers or timeline until it is confirmed."),
+        (BookingStatus::Completed, "There is no record of its transfers or timeline."),
+    ] {
+        pool.cluster.state.lock().unwrap().fulfilment =
+            Fulfilment { booking_id: ID.into(), status: status.into(), ..Default::default() };
 
-    let rules = FulfilmentRules { enabled: true, review_s: 7200, ..Default::default() };
-    pool.cluster.state.lock().unwrap().policy.fulfilment = Some(rules.clone());
-    assert!(run(&pool, "policy get").await.answers.contains("'millpool policy fair-outcomes on'"));
-    for (setting, is_on) in [("on", true), ("on", true), ("off", false)] {
-        let ran = run(&pool, &format!("policy fair-outcomes {setting}")).await;
-        assert_eq!((ran.exit_code, ran.answers.contains("turn them on")), (0, !is_on), "{}", ran.notices);
-        let stored = pool.cluster.state.lock().unwrap().policy.fulfilment.clone();
-        assert_eq!(stored, Some(FulfilmentRules { fair_outcomes: Some(is_on), ..rules.clone() }));
+        for command in ["track", "timeline"] {
+            let ran = run(&pool, &format!("{command} {ID}")).await;
+            assert!(ran.exit_code == 0 && ran.answers.contains(reason), "{}{}", ran.answers, ran.notices);
+        }
     }
-    assert_eq!(pool.node.calls().iter().filter(|call| **call == "PutPolicy").count(), 2);
 }

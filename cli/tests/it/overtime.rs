@@ -104,14 +104,21 @@ async fn a_booking_shows_the_premium_within_its_price() {
 }
 
 #[tokio::test]
-async fn the_limit_and_adaptive_reserves_are_set_and_the_rest_of_the_policy_stays() {
+async fn the_limit_is_set_and_the_rest_of_the_policy_stays() {
     let pool = Pool::new();
     let rules = FulfilmentRules { enabled: true, review_s: 7200, ..Default::default() };
     pool.cluster.state.lock().unwrap().policy.fulfilment = Some(rules.clone());
-    assert_shows(pool.run(&["policy", "adaptive-reserves", "on"]).await, &["no overtime is bought"]);
-    assert_shows(pool.run(&["policy", "overtime-limit", "500"]).await, &["500.00 CNY to save one promise"]);
+    assert_shows(pool.run(&["policy", "get"]).await, &["no overtime is bought"]);
+
+    for _ in 0..2 {
+        assert_shows(
+            pool.run(&["policy", "overtime-limit", "500"]).await,
+            &["500.00 CNY to save one promise"],
+        );
+    }
+    assert_eq!(pool.node.calls().iter().filter(|call| **call == "PutPolicy").count(), 1);
+
     assert_eq!(pool.run(&["policy", "overtime-limit", "50,000,000"]).await.exit_code, 2);
-    let expected =
-        FulfilmentRules { adaptive_reserves: Some(true), overtime_limit_fen: Some(50_000), ..rules };
+    let expected = FulfilmentRules { overtime_limit_fen: Some(50_000), ..rules };
     assert_eq!(pool.cluster.state.lock().unwrap().policy.fulfilment, Some(expected));
 }

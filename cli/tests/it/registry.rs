@@ -281,6 +281,7 @@ async fn policy_is_shown_and_replaced() {
     let path = folder.path().join("policy.json");
     let mut policy = pool.run(&["policy", "get", "--json"]).await.json()["policy"].take();
     policy["freeze_s"] = Value::from("4h");
+    policy["fulfilment"] = serde_json::json!({"enabled": true, "review_s": 7200});
     std::fs::write(&path, policy.to_string()).unwrap();
     let put = pool.run(&["policy", "put", "--file", path.to_str().unwrap(), "--json"]).await.json();
     assert_eq!(
@@ -290,8 +291,13 @@ async fn policy_is_shown_and_replaced() {
 
     // The server would keep settings that the request leaves out.
     let sent = &put["policy"];
-    assert_eq!([&sent["operators_need_totp"], &sent["fulfilment"]["fair_outcomes"]], [false, false]);
+    assert_eq!(sent["operators_need_totp"], false);
+    assert_eq!(sent["fulfilment"]["overtime_limit_fen"], 0);
     assert_eq!(sent["commercial"]["credit_limit_fen"], 0);
+
+    // The server would refuse false for these.
+    assert!(sent["fulfilment"]["fair_outcomes"].is_null());
+    assert!(sent["fulfilment"]["adaptive_reserves"].is_null());
 }
 
 #[tokio::test]

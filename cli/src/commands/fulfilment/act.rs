@@ -2,7 +2,6 @@
 
 use super::lists::todo_sheet;
 use super::{track, words};
-use crate::client::Client;
 use crate::commands::details::DrawingFiles;
 use crate::commands::repeat::RepeatArgs;
 use crate::commands::{Context, consequences, machine_names};
@@ -10,9 +9,7 @@ use crate::failure::Failure;
 use clap::{Args, Subcommand, ValueEnum};
 use millpool_locales::Locale;
 use millpool_messages::Message;
-use millpool_proto::v1::{
-    ActRequest, Action, Arranger, GetFulfilmentRequest, OperationTimes, Processor, Remedy,
-};
+use millpool_proto::v1::{ActRequest, Action, Arranger, OperationTimes, Processor, Remedy};
 use millpool_tables::values::{self, Clock, When, flag};
 use std::path::PathBuf;
 
@@ -413,21 +410,6 @@ impl ActCommand {
     }
 }
 
-/// Refuses `send --pieces` where the coordinator would record the whole lot as sent instead.
-async fn check_counted_send(step: &Step, pieces: u32, client: &Client) -> Result<(), Failure> {
-    let request = GetFulfilmentRequest { booking_id: step.booking.clone(), ..Default::default() };
-    let booking = client.get_fulfilment(request).await?.fulfilment.unwrap_or_default();
-    match booking.transfers.iter().find(|leg| leg.id == step.id) {
-        Some(leg) if !booking.has_fair_outcomes && leg.pieces != pieces => Err(format!(
-            "--pieces {pieces}: without fair outcomes, all {} pieces travel together; leave --pieces out, or ask the \
-             operator to run 'millpool policy fair-outcomes on'",
-            leg.pieces
-        )
-        .into()),
-        _ => Ok(()),
-    }
-}
-
 pub(crate) async fn run(command: &ActCommand, context: &mut Context<'_>) -> Result<(), Failure> {
     let (action, step) = command.action();
     let (request_id, clock) = if step.dry_run {
@@ -441,9 +423,6 @@ pub(crate) async fn run(command: &ActCommand, context: &mut Context<'_>) -> Resu
         );
     }
     let (request, client) = (command.request(&clock)?, context.client()?);
-    if let ActCommand::Send { pieces: Some(pieces), .. } = command {
-        check_counted_send(step, *pieces, &client).await?;
-    }
     let files = DrawingFiles::of_flag("--file", &step.file)?.store(&client).await?;
     let response = client.act(ActRequest { request_id, files, ..request }).await;
     if response.as_ref().is_err_and(|error| error.metadata("field") == Some("drawing_revision")) {

@@ -1,4 +1,4 @@
-//! The tables of `millpool track` under fair outcomes: waits, delays, disagreements and the account of pieces.
+//! The tables of `millpool track` for waits, delays, disagreements and the account of pieces.
 
 use super::words;
 use crate::display;

@@ -10,7 +10,9 @@ use crate::failure::Failure;
 use crate::output::{Output, Sheet};
 use clap::Args;
 use millpool_locales::Locale;
-use millpool_proto::v1::{Fulfilment, GetFulfilmentRequest, Machine, PartTransfer, Rejection, Remedy};
+use millpool_proto::v1::{
+    BookingStatus, Fulfilment, GetFulfilmentRequest, Machine, PartTransfer, Rejection, Remedy,
+};
 
 /// Show a booking's jobs, transfers and pieces, and the actions that are open to you.
 #[derive(Args, Debug)]
@@ -47,10 +49,10 @@ async fn show(
         let Some(booking) = &response.fulfilment else { return Ok(()) };
         print_heading(booking, output)?;
         print(booking, output)?;
-        if !booking.is_tracked {
-            output.line(
-                "\nIt has no transfers or timeline, because it was not confirmed under the fulfilment rules.",
-            )?;
+        if booking.status() == BookingStatus::Held {
+            output.line("\nA hold has no transfers or timeline until it is confirmed.")?;
+        } else if !booking.is_tracked {
+            output.line("\nThere is no record of its transfers or timeline.")?;
         }
         Ok(())
     })
