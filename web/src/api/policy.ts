@@ -13,8 +13,7 @@ export function usePolicy(): UseQueryResult<Policy> {
   });
 }
 
-/** The rules for new bookings; undefined while they load or are off. */
+/** The policy's fulfilment rules; undefined while they load. */
 export function useFulfilmentRules(): FulfilmentRules | undefined {
-  const rules = usePolicy().data?.fulfilment;
-  return rules?.enabled ? rules : undefined;
+  return usePolicy().data?.fulfilment;
 }

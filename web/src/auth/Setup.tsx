@@ -4,9 +4,7 @@ import { Form, Input } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { Navigate } from 'react-router';
 import { problemOf } from '../api/problem';
-import { AdminService, Role } from '../gen/millpool/v1/admin_pb';
-import { CapacityService } from '../gen/millpool/v1/capacity_pb';
-import { FulfilmentService } from '../gen/millpool/v1/fulfilment_pb';
+import { Role } from '../gen/millpool/v1/admin_pb';
 import { PeopleService } from '../gen/millpool/v1/people_pb';
 import { useT } from '../i18n';
 import { useStore } from '../lib/store';
@@ -21,14 +19,6 @@ type Values = Record<'token' | 'login' | 'name' | 'password', string>;
 const transport = createConnectTransport({ baseUrl: '/' });
 const peopleService = createClient(PeopleService, transport);
 
-/** A new alliance starts with the recommended rules. One that has members or rules already keeps its policy. */
-async function applyPreset(requestId: string, headers: HeadersInit): Promise<void> {
-  const { members } = await createClient(CapacityService, transport).listMembers({ page: { size: 1 } }, { headers });
-  const { policy } = await createClient(AdminService, transport).getPolicy({}, { headers });
-  if (members.length > 0 || policy?.fulfilment) return;
-  await createClient(FulfilmentService, transport).applyPreset({ requestId, name: 'recommended' }, { headers });
-}
-
 /** Creates the first operator of an empty server. */
 export function Setup(): ReactNode {
   const [t, { setupNeeded }] = [useT(), useStore(session)!];
@@ -42,7 +32,6 @@ export function Setup(): ReactNode {
   async function create({ token, login, name, password }: Values, requestId: string): Promise<void> {
     try {
       const headers = { authorization: `Bearer ${token.trim()}` };
-      await applyPreset(`${requestId}-preset`, headers);
       await peopleService.invitePerson(
         { requestId, person: { login, name, role: Role.OPERATOR }, password },
         { headers },

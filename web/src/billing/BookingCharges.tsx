@@ -36,17 +36,15 @@ function MemberSplit({ lines }: { lines: StatementLine[] }): ReactNode {
 interface Props {
   booking: Booking;
   lastEvent?: number;
-  /** Reversed lines are left out at first. */
-  isNet?: boolean;
 }
 
 /** What a booking has been charged so far, as its buyer sees it. A new timeline event may have changed that. */
-export function BookingCharges({ booking, lastEvent, isNet }: Props): ReactNode {
+export function BookingCharges({ booking, lastEvent }: Props): ReactNode {
   const [t, format, query] = [useT(), useFormat(), useCharges(booking.id)];
   const { refetch } = query;
   const [showsAll, setShowsAll] = useState(false);
   const all = query.data?.lines ?? [];
-  const shown = isNet && !showsAll ? standingLines(all) : all;
+  const shown = showsAll ? all : standingLines(all);
   useEffect(() => void refetch(), [refetch, booking.revision, lastEvent]);
   const [title, promised] = [t('Charges', '实际费用'), format.money(booking.promise?.price?.totalFen ?? 0)];
   const pending = promisesArrival(booking)

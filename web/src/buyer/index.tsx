@@ -5,7 +5,6 @@ import { useMay } from '../auth/rights';
 import { Duty } from '../gen/millpool/v1/people_pb';
 import { useNavWithTodos } from '../fulfilment/nav';
 import { useBookingWatch } from '../orders/live';
-import { NEW_PURCHASE } from '../purchase/paths';
 import { useRemoteNav } from '../remote/nav';
 import type { NavItem } from '../shell/area';
 import { AreaRoutes } from '../shell/AreaRoutes';
@@ -47,7 +46,7 @@ export default function Area(): ReactNode {
 
   return (
     <Frame nav={useNavWithTodos([...NAV, useRemoteNav()])} banner={<RiskBanner />}>
-      <AreaRoutes home={mayPlan ? NEW_PURCHASE : '/purchases'}>
+      <AreaRoutes home="/todo">
         <Route path="/todo" element={<TodoPage />} />
         <Route path="/purchases" element={<PurchaseList />} />
         {mayPlan && <Route path="/purchases/:id" element={<PurchasePage />} />}

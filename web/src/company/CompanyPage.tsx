@@ -1,6 +1,4 @@
-import { Alert } from 'antd';
 import type { ReactNode } from 'react';
-import { usePolicy } from '../api/policy';
 import { usePerson } from '../auth/session';
 import { POLL_MS, useCompany } from '../fulfilment/api';
 import { Role } from '../gen/millpool/v1/admin_pb';
@@ -15,28 +13,13 @@ import { Channels } from './Channels';
 import { Suppliers } from './Suppliers';
 
 export default function CompanyPage(): ReactNode {
-  const [t, { role, companyId, companyName }, query, policy] = [
-    useT(),
-    usePerson(),
-    useCompany(POLL_MS),
-    usePolicy().data,
-  ];
+  const [t, { role, companyId, companyName }, query] = [useT(), usePerson(), useCompany(POLL_MS)];
   return (
     <Page title={t('Company settings', '企业设置')} hint={companyName}>
       <Loaded query={query}>
         {({ company }) =>
           company && (
             <div className="stack" style={{ maxWidth: 760 }}>
-              {policy && !policy.fulfilment?.enabled && (
-                <Alert
-                  type="info"
-                  showIcon
-                  title={t(
-                    'Reviews and notifications begin when the operator turns on the fulfilment rules.',
-                    '运营方启用履约规则后，接单确认和消息通知才会生效。',
-                  )}
-                />
-              )}
               {role === Role.MEMBER && (
                 <Section title={t('Plants', '工厂')}>
                   <LinkButton to="/plants">

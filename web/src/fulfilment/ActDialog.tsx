@@ -19,7 +19,6 @@ import { ActOutcome, PROMISING, useActPreview } from './ActOutcome';
 import { fulfilmentService, useFulfilment } from './api';
 import { Events } from './Events';
 import { FILES_MAX, filesOf, PhotoFields, TextField } from './EvidenceFields';
-import { fairChanges } from './fairSteps';
 import { initialValues, previewOf, requestOf, type Values } from './request';
 import { disagreementOf, stepOf, type Subject, targetOf } from './steps';
 import { Summary } from './Summary';
@@ -76,11 +75,8 @@ function ActForm({ action, subject, loaded, onClose }: Props & { loaded: Fulfilm
   const [confirmable, question] = useConfirmation();
   const typed = Form.useWatch([], form) as Values | undefined;
   const request = previewOf(action, subject, fulfilment, typed);
-  const preview = useActPreview(request, fulfilment);
-  const step = {
-    ...stepOf(action, t, subject)!,
-    ...(fulfilment.hasFairOutcomes && fairChanges(action, subject, isBuyer, t)),
-  };
+  const preview = useActPreview(request);
+  const step = stepOf(action, t, subject, isBuyer)!;
   // A receipt of nothing is another action.
   const submit = (request && request.action !== action && stepOf(request.action, t)) || step;
 

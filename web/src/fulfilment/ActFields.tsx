@@ -9,14 +9,12 @@ import {
   Cargo,
   type Fulfilment,
   JobStage,
-  type LotStatus,
   type PartTransfer,
   type PlantJob,
   Remedy,
 } from '../gen/millpool/v1/fulfilment_pb';
 import { DisagreementKind } from '../gen/millpool/v1/outcome_pb';
 import { useT } from '../i18n';
-import { nowS } from '../lib/clock';
 import { parseNumber, SYMBOLS } from '../lib/number';
 import { joined } from '../lib/text';
 import { scaled } from '../lib/units';
@@ -57,7 +55,7 @@ function CounterFields({ subject, fulfilment }: Props): ReactNode {
           </fieldset>
         );
       })}
-      {fulfilment.allowsFixedPrice && !subject.job?.isRemake && (
+      {!subject.job?.isRemake && (
         <FixedPriceField
           ifEmpty={subject.job?.fenPerPiece ? t('Keep the agreed price', '不填则维持原单价') : undefined}
         />
@@ -99,9 +97,8 @@ function PiecesField({
   help,
   action,
   subject,
-  fulfilment,
 }: Props & { name?: 'pieces' | 'count'; label: string; help?: string }): ReactNode {
-  const [t, [min, max]] = [useT(), rangeOf(action, subject, fulfilment)];
+  const [t, [min, max]] = [useT(), rangeOf(action, subject)];
   const unit = scaled(t('pcs', '件'), 1, SYMBOLS.pieces);
   return <NumberField name={name} isRequired field={{ label, help, unit, min, max }} />;
 }
@@ -122,7 +119,7 @@ function SendFields(props: Props): ReactNode {
         : undefined;
   return (
     <>
-      {props.fulfilment.hasFairOutcomes && <PiecesField {...props} label={t('Pieces sent', '发货数量')} help={help} />}
+      <PiecesField {...props} label={t('Pieces sent', '发货数量')} help={help} />
       <CarrierFields transfer={transfer} />
     </>
   );
@@ -131,17 +128,10 @@ function SendFields(props: Props): ReactNode {
 function ReceiveFields(props: Props): ReactNode {
   const [t, transfer] = [useT(), props.subject.transfer!];
   const missing = useMissing(transfer);
-  const outcome = props.fulfilment.hasFairOutcomes
-    ? t(
-        `${missing} missing. The sender is asked to agree; otherwise the operator rules.`,
-        `短缺 ${missing} 件，将请发货方确认；双方不一致时由运营方裁定。`,
-      )
-    : transfer.cargo === Cargo.MATERIAL
-      ? t(
-          `The transfer stays open for the other ${missing}. Enter the new total when they arrive.`,
-          `尚缺 ${missing} 件，补齐后请按累计数量再次签收。`,
-        )
-      : t(`${missing} missing: they count as scrapped.`, `短缺的 ${missing} 件将按报废处理。`);
+  const outcome = t(
+    `${missing} missing. The sender is asked to agree; otherwise the operator rules.`,
+    `短缺 ${missing} 件，将请发货方确认；双方不一致时由运营方裁定。`,
+  );
   return (
     <>
       <PiecesField {...props} label={t('Pieces received', '实收数量')} />
@@ -153,11 +143,10 @@ function ReceiveFields(props: Props): ReactNode {
 interface RemedyProps {
   /** Of the rejection's values in the form. */
   path: (string | number)[];
-  lot: LotStatus | undefined;
   makers: PlantJob[];
 }
 
-export function RemedyFields({ path, lot, makers }: RemedyProps): ReactNode {
+export function RemedyFields({ path, makers }: RemedyProps): ReactNode {
   const t = useT();
   const options = makers.map((job) => ({
     value: job.id,
@@ -165,17 +154,15 @@ export function RemedyFields({ path, lot, makers }: RemedyProps): ReactNode {
   }));
   return (
     <>
-      {lot?.allowsWantedRemedy && (
-        <Form.Item name={[...path, 'wantedRemedy']} label={t('Do you still need them?', '是否仍需要这些零件')}>
-          <Radio.Group
-            options={[
-              { value: Remedy.REMAKE, label: t('Yes, remake them', '需要，请补做') },
-              { value: Remedy.CREDIT, label: t('No, credit them', '不需要，请退款') },
-              { value: Remedy.UNSPECIFIED, label: t('The plant may choose', '由工厂决定') },
-            ]}
-          />
-        </Form.Item>
-      )}
+      <Form.Item name={[...path, 'wantedRemedy']} label={t('Do you still need them?', '是否仍需要这些零件')}>
+        <Radio.Group
+          options={[
+            { value: Remedy.REMAKE, label: t('Yes, remake them', '需要，请补做') },
+            { value: Remedy.CREDIT, label: t('No, credit them', '不需要，请退款') },
+            { value: Remedy.UNSPECIFIED, label: t('The plant may choose', '由工厂决定') },
+          ]}
+        />
+      </Form.Item>
       {options.length > 1 && (
         <Form.Item
           name={[...path, 'jobId']}
@@ -194,7 +181,7 @@ function RejectFields(props: Props): ReactNode {
   return (
     <>
       <PiecesField {...props} label={t('Rejected pieces', '拒收数量')} />
-      <RemedyFields path={[]} lot={props.subject.lot} makers={makersOf(props.subject, props.fulfilment)} />
+      <RemedyFields path={[]} makers={makersOf(props.subject, props.fulfilment)} />
     </>
   );
 }
@@ -346,17 +333,6 @@ export function ActFields(props: Props): ReactNode {
     case Action.SUBMIT_FIRST_ARTICLE:
     case Action.OBJECT:
       return <Events bookingId={bookingId} events={eventsOf(Action.REJECT_FIRST_ARTICLE, [job?.id]).slice(-1)} />;
-    case Action.DECLINE_JOB: {
-      const costs = t(
-        'You have accepted this job. If another plant costs more, your company pays the difference.',
-        '本厂已接单。如改由其他工厂承制的费用更高，差价由本企业承担。',
-      );
-      return (
-        !props.fulfilment.hasFairOutcomes &&
-        job!.stage >= JobStage.ACCEPTED &&
-        job!.freeDeclineUntilS < nowS() && <Alert type="warning" showIcon title={costs} />
-      );
-    }
     case Action.ACCEPT_JOB:
     case Action.ACKNOWLEDGE: {
       if (hasLapsed(job)) return <p>{t('You had not accepted this job.', '本厂未接单，无需加工。')}</p>;

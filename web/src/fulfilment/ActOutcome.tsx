@@ -18,7 +18,6 @@ import { lineName } from '../orders/priceLines';
 import { type Compared, Comparison } from '../ui/Comparison';
 import { fulfilmentService } from './api';
 import { Alternatives, Consequences, Previewed } from './Consequences';
-import { FREE_ACTIONS, ROUTINE_ACTIONS } from './fairSteps';
 import { plannedAfterPromise } from './lateness';
 import { type Preview, useStepPreview } from './preview';
 import { stepOf, type Subject } from './steps';
@@ -27,13 +26,33 @@ import { stepOf, type Subject } from './steps';
 export const PROMISING: Action[] = [Action.APPROVE_COUNTER, Action.PAY_MORE, Action.COVER];
 const REMEDIES: Action[] = [Action.REMAKE, Action.CREDIT];
 
+/** Actions that never move money, and so need no preview. */
+const FREE_ACTIONS: Action[] = [
+  Action.ACCEPT_JOB,
+  Action.COUNTER,
+  Action.FIX_PLANT,
+  Action.ACKNOWLEDGE,
+  Action.WAIT,
+  Action.MESSAGE,
+  Action.ATTACH_INSPECTION,
+  Action.SUBMIT_FIRST_ARTICLE,
+  Action.APPROVE_FIRST_ARTICLE,
+  Action.REJECT_FIRST_ARTICLE,
+  Action.NAME_PROCESSOR,
+  Action.CLAIM_DAMAGES,
+  Action.BACKDATE_SENDING,
+];
+
+/** Steps of an ordinary job. Their dialogs mention money only if some moves. */
+const ROUTINE_ACTIONS: Action[] = [Action.SEND, Action.RECEIVE, Action.ACCEPT_PARTS];
+
 function ask(request: ActRequest): Promise<ActResponse> {
   return fulfilmentService.act({ ...request, preview: true });
 }
 
 /** `request` is undefined while the form is incomplete. */
-export function useActPreview(request: ActRequest | undefined, { hasFairOutcomes }: Fulfilment): Preview<ActResponse> {
-  const mayCost = useSeesMoney() && hasFairOutcomes;
+export function useActPreview(request: ActRequest | undefined): Preview<ActResponse> {
+  const mayCost = useSeesMoney();
   const isNeeded =
     request && (PROMISING.includes(request.action) || (mayCost && !FREE_ACTIONS.includes(request.action)));
   return useStepPreview(isNeeded ? request : undefined, ask);

@@ -1,4 +1,4 @@
-/** What the rules for fair outcomes record about a booking: whom it waits for, its delays and its pieces. */
+/** What is recorded about a booking: whom it waits for, its delays and its pieces. */
 
 import type { ReactNode } from 'react';
 import { AccountKind } from '../gen/millpool/v1/billing_pb';

@@ -52,7 +52,6 @@ test('a start offers its job’s actions, not those of the leg that follows', ()
   expect(answersTo(todo)).toEqual([Action.REPORT_MATERIAL_MISSING]);
 });
 
-const fair = create(FulfilmentSchema, { hasFairOutcomes: true });
 const leg = (cargo: Cargo, actions: Action[] = []) => ({
   bookingId: 'b000001',
   transfer: create(PartTransferSchema, { id: 4, cargo, pieces: 10, actions }),
@@ -60,8 +59,8 @@ const leg = (cargo: Cargo, actions: Action[] = []) => ({
 
 test('a receipt of no pieces is never sent as 0, which means all', () => {
   const arriving = leg(Cargo.WORKPIECES, [Action.RECEIVE, Action.REPORT_NOT_RECEIVED]);
-  expect(requestOf(Action.RECEIVE, arriving, fair, { pieces: '０件' }).action).toBe(Action.REPORT_NOT_RECEIVED);
-  expect(requestOf(Action.RECEIVE, arriving, fair, { pieces: '1' })).toMatchObject({
+  expect(requestOf(Action.RECEIVE, arriving, fulfilment, { pieces: '０件' }).action).toBe(Action.REPORT_NOT_RECEIVED);
+  expect(requestOf(Action.RECEIVE, arriving, fulfilment, { pieces: '1' })).toMatchObject({
     action: Action.RECEIVE,
     pieces: 1,
   });
@@ -71,17 +70,17 @@ test('a receipt of no pieces is never sent as 0, which means all', () => {
 });
 
 test('a count of 0 is sent, and a missing count is not', () => {
-  expect(requestOf(Action.CORRECT_COUNT, leg(Cargo.PARTS), fair, { count: '0' }).count).toBe(0);
-  expect(requestOf(Action.STOP_JOB, subject, fair, { text: '停机' }).count).toBeUndefined();
+  expect(requestOf(Action.CORRECT_COUNT, leg(Cargo.PARTS), fulfilment, { count: '0' }).count).toBe(0);
+  expect(requestOf(Action.STOP_JOB, subject, fulfilment, { text: '停机' }).count).toBeUndefined();
 });
 
 test.each(['', 'ten', '1.5', '-1', '11'])('a wrong count of parts, "%s", is not previewed', (pieces) => {
-  expect(previewOf(Action.SEND, leg(Cargo.PARTS), fair, { pieces })).toBeUndefined();
+  expect(previewOf(Action.SEND, leg(Cargo.PARTS), fulfilment, { pieces })).toBeUndefined();
 });
 
 test('material can be sent in part or with spares', () => {
   for (const pieces of [4, 12])
-    expect(previewOf(Action.SEND, leg(Cargo.MATERIAL), fair, { pieces: `${pieces}` })).toMatchObject({ pieces });
+    expect(previewOf(Action.SEND, leg(Cargo.MATERIAL), fulfilment, { pieces: `${pieces}` })).toMatchObject({ pieces });
 });
 
 test('rare actions are in the menu, unless they answer the line or an open disagreement', () => {

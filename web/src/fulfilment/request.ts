@@ -58,11 +58,11 @@ export function makersOf({ bookingId }: Subject, { jobs }: Fulfilment): PlantJob
 }
 
 /** The least and the most that an action's `pieces` or `count` can be. */
-export function rangeOf(action: Action, subject: Subject, { hasFairOutcomes }: Fulfilment): [min: number, max: number] {
+export function rangeOf(action: Action, subject: Subject): [min: number, max: number] {
   const { transfer, lot, job, rejection } = subject;
   const listed = rejection?.pieces ?? transfer?.pieces ?? job?.piecesArriving ?? 0;
   // Only raw material can come with spares.
-  const most = hasFairOutcomes && transfer?.cargo === Cargo.MATERIAL ? PIECES_MAX : listed;
+  const most = transfer?.cargo === Cargo.MATERIAL ? PIECES_MAX : listed;
   switch (action) {
     case Action.SEND:
       return [1, most];
@@ -172,7 +172,7 @@ export function previewOf(
 ): ActRequest | undefined {
   if (!values) return undefined;
   const { pieces, count, jobId, arrangedBy, liable, award, wantedRemedy } = values;
-  const [min, max] = rangeOf(action, subject, fulfilment);
+  const [min, max] = rangeOf(action, subject);
   const counts = [pieces, count].flatMap((text) => (text === undefined ? [] : parseNumber(text, SYMBOLS.pieces)));
   if (!counts.every((value) => Number.isInteger(value) && value >= min && value <= max)) return undefined;
   if (award !== undefined && !(MONEY.read(award) <= (disagreementOf(subject)?.claimedFen ?? 0))) return undefined;

@@ -3,6 +3,7 @@
 import {
   Action,
   type HeldReport,
+  JobStage,
   type LotStatus,
   type PartTransfer,
   type PlantJob,
@@ -62,7 +63,7 @@ export interface Step {
 
 type Steps = Partial<Record<Action, Step>>;
 
-function agreementSteps(t: Translate): Steps {
+function agreementSteps(t: Translate, subject: Subject | undefined): Steps {
   return {
     [Action.ACCEPT_JOB]: {
       label: t('Accept', '接单'),
@@ -93,10 +94,13 @@ function agreementSteps(t: Translate): Steps {
     [Action.APPROVE_COUNTER]: { label: t('Approve', '同意') },
     [Action.REFUSE_COUNTER]: {
       label: t('Refuse', '不同意'),
-      hint: t(
-        'Another plant is tried. A job that has started stays, at its present price.',
-        '将尝试改排其他工厂；已开工的任务仍按原价继续。',
-      ),
+      hint:
+        subject?.job?.stage === JobStage.RUNNING
+          ? t(
+              'The job keeps its price, unless the plant stops it: finished pieces are then paid, and the rest is planned again.',
+              '任务维持原价；如工厂选择中止，已完成的工件照常计费，其余重新排产。',
+            )
+          : t('Another plant is tried.', '将尝试改排其他工厂。'),
       text: 'note',
       isDangerous: true,
     },
@@ -136,8 +140,8 @@ function workSteps(t: Translate): Steps {
     [Action.REPORT_MATERIAL_MISSING]: {
       label: t('Material missing', '来料未到'),
       hint: t(
-        'Your machine time is released. The buyer gets a new date and pays any cancellation fee.',
-        '将释放设备时段并重新排产，需求方按条款承担取消费。',
+        'If the pieces were reported as sent, the sender is asked to agree first. Otherwise your machine time is released, and the buyer pays any cancellation fee.',
+        '如对方已登记发货，须先由其确认；否则将释放设备时段，需求方按条款承担取消费。',
       ),
       text: 'note',
       isDangerous: true,
@@ -178,9 +182,12 @@ function qualitySteps(t: Translate): Steps {
     },
     [Action.SUBMIT_FIRST_ARTICLE]: {
       label: t('Submit first article', '提交首件'),
-      hint: t('Wait for the buyer’s approval before you make the rest.', '请在需求方确认后再批量加工。'),
+      hint: t(
+        'Add a photo or a measuring report. Wait for the buyer’s approval before you make the rest.',
+        '须附首件照片或检测报告。请在需求方确认后再批量加工。',
+      ),
       text: 'note',
-      files: 'optional',
+      files: 'required',
     },
     [Action.APPROVE_FIRST_ARTICLE]: {
       label: t('Approve first article', '首件合格'),
@@ -200,15 +207,15 @@ function qualitySteps(t: Translate): Steps {
       ...defect,
       label: t('Reject pieces', '拒收'),
       hint: t(
-        'The other pieces are accepted. The plant answers with a remake, a credit or an objection.',
-        '其余零件视为验收合格。工厂可选择补做、退款或提出异议。',
+        'The other pieces are accepted. The plant grants what you ask for, or objects.',
+        '其余零件视为验收合格。工厂须按您的要求处理，或提出异议。',
       ),
     },
     [Action.REMAKE]: {
       label: t('Remake', '补做'),
       hint: t(
-        'The pieces are credited at your cost, and booked again from the first operation.',
-        '拒收件的费用由本厂承担，并从首道工序起重新排产。',
+        'This accepts the remake, at your cost. If it cannot be made, it becomes a credit.',
+        '选择补做即为接单，费用由本厂承担；如无法补做，将改为退款。',
       ),
       text: 'note',
     },
@@ -219,14 +226,17 @@ function qualitySteps(t: Translate): Steps {
     },
     [Action.OBJECT]: {
       label: t('Object', '提出异议'),
-      hint: t('This opens a dispute, which the alliance’s operator decides.', '提交后由联盟运营方裁定。'),
+      hint: t(
+        'The buyer can concede; otherwise the operator rules. Losing costs at least as much as agreeing now.',
+        '需求方可认可异议，否则由运营方裁定。异议不成立时，本厂承担的费用不低于现在认可。',
+      ),
       text: 'reason',
       files: 'optional',
     },
   };
 }
 
-function mishapSteps(t: Translate, subject: Subject | undefined): Steps {
+function mishapSteps(t: Translate, subject: Subject | undefined, isBuyer: boolean): Steps {
   const isWithdrawal = subject?.rejection && !isContested(subject);
   return {
     [Action.REPORT_NOT_RECEIVED]: {
@@ -281,10 +291,15 @@ function mishapSteps(t: Translate, subject: Subject | undefined): Steps {
     },
     [Action.STOP_JOB]: {
       label: t('Stop the job', '中止任务'),
-      hint: t(
-        'Finished pieces are paid and go on. The rest is planned again.',
-        '已完成的工件照常计费并继续流转，其余重新排产。',
-      ),
+      hint: isBuyer
+        ? t(
+            'Finished pieces are paid and go on, and the rest is planned again. If the plant may have finished more than it has reported, it states its count first.',
+            '已完成的工件照常计费并继续流转，其余重新排产。如工厂可能有尚未报工的完成件，将先请其填报数量。',
+          )
+        : t(
+            'Finished pieces are paid and go on. The rest is planned again.',
+            '已完成的工件照常计费并继续流转，其余重新排产。',
+          ),
       text: 'reason',
       isDangerous: true,
     },
@@ -355,12 +370,12 @@ function claimSteps(t: Translate, subject: Subject | undefined): Steps {
 }
 
 /** Undefined for an action without a button, and for one from a later release. */
-export function stepOf(action: Action, t: Translate, subject?: Subject): Step | undefined {
+export function stepOf(action: Action, t: Translate, subject?: Subject, isBuyer = false): Step | undefined {
   return (
-    agreementSteps(t)[action] ??
+    agreementSteps(t, subject)[action] ??
     workSteps(t)[action] ??
     qualitySteps(t)[action] ??
     claimSteps(t, subject)[action] ??
-    mishapSteps(t, subject)[action]
+    mishapSteps(t, subject, isBuyer)[action]
   );
 }

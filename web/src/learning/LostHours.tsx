@@ -78,12 +78,7 @@ export function LostHours({ memberName }: { memberName?: (id: string) => string 
       {rows.length > 0 ? (
         <PlainTable label={title} rows={rows} columns={columns} />
       ) : (
-        <div className="empty-note">
-          {t(
-            'No such work was booked under the fulfilment rules in this period.',
-            '此期间没有按履约规则下单的相关订单。',
-          )}
-        </div>
+        <div className="empty-note">{t('No such work was booked in this period.', '此期间没有相关订单。')}</div>
       )}
     </div>
   );

@@ -9,10 +9,9 @@ import { useBookingsAtRisk } from '../orders/live';
 import { IncompletePlants } from '../profile/IncompletePlants';
 import { useFindings } from './cluster/findings';
 import { Warnings } from './cluster/Warnings';
-import { useLacksFairOutcomes, useMachines } from './data';
+import { useMachines } from './data';
 import { UnansweredEnquiries } from './orders/UnansweredEnquiries';
 import { FirstSteps } from './plan/FirstSteps';
-import { FairOutcomesPrompt } from './settings/FairOutcomes';
 
 export default function OperatorTodoPage(): ReactNode {
   const [t, machines, atRisk] = [useT(), useMachines().data, useBookingsAtRisk().data?.length];
@@ -23,17 +22,13 @@ export default function OperatorTodoPage(): ReactNode {
   const { incompletePlants = [], unansweredEnquiries = [] } = useTodos(TODO_PAGE_SIZE).data ?? {};
   const notice = (
     <>
-      <FairOutcomesPrompt />
       {!!atRisk && alert('/orders', t(`Promises at risk: ${atRisk}`, `${atRisk} 个订单交期有风险`))}
       {!!disputes && alert('/billing?tab=disputes', t(`Open disputes: ${disputes}`, `${disputes} 项异议待裁定`))}
       <UnansweredEnquiries enquiries={unansweredEnquiries} />
       <Warnings />
     </>
   );
-  const isPrompted = useLacksFairOutcomes();
-  const hasNotices = Boolean(
-    useFindings().data?.findings.length || atRisk || disputes || isPrompted || unansweredEnquiries.length,
-  );
+  const hasNotices = Boolean(useFindings().data?.findings.length || atRisk || disputes || unansweredEnquiries.length);
   return (
     <TodoPage notice={notice} hasNotices={hasNotices} empty={machines?.length === 0 && <FirstSteps />}>
       <IncompletePlants plants={incompletePlants} />

@@ -2,7 +2,6 @@
 
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { clientOf, listAll } from '../api/client';
-import { useFulfilmentRules } from '../api/policy';
 import { usePerson } from '../auth/session';
 import { AdminService, Role } from '../gen/millpool/v1/admin_pb';
 import { type Booking, BookingService, type BookingStatus } from '../gen/millpool/v1/booking_pb';
@@ -17,12 +16,6 @@ export const peopleService = clientOf(PeopleService);
 /** An auditor sees everything and changes nothing. */
 export function useCanWrite(): boolean {
   return usePerson().role === Role.OPERATOR;
-}
-
-/** The fulfilment rules are on without those for fair outcomes, and the caller can change that. */
-export function useLacksFairOutcomes(): boolean {
-  const rules = useFulfilmentRules();
-  return useCanWrite() && rules !== undefined && !rules.fairOutcomes;
 }
 
 function useList<R extends { nextPageToken: string }, T>(

@@ -15,7 +15,6 @@ import type { NavItem } from '../shell/area';
 import { AreaRoutes } from '../shell/AreaRoutes';
 import { Frame } from '../shell/Frame';
 import { useFindings } from './cluster/findings';
-import { useLacksFairOutcomes } from './data';
 import './operator.css';
 import { ApplicationsBanner } from './people/ApplicationsBanner';
 // The plan's page is not lazy, which saves a round trip before the plan is requested.
@@ -46,7 +45,7 @@ const NAV: NavItem[] = [
 
 /** The area of operators and auditors. */
 export default function Area(): ReactNode {
-  const warnings = (useFindings().data?.findings.length ?? 0) + Number(useLacksFairOutcomes());
+  const warnings = useFindings().data?.findings.length ?? 0;
   return (
     <Frame nav={useNavWithTodos(NAV, warnings)} banner={<ApplicationsBanner />}>
       <AreaRoutes home={session.get()?.isDemo ? '/insights' : '/plan'}>

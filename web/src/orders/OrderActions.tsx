@@ -1,8 +1,6 @@
-import { useQuery } from '@tanstack/react-query';
-import { Alert, Button, Modal } from 'antd';
+import { Button, Modal } from 'antd';
 import { lazy, type ReactNode, Suspense } from 'react';
 import { useWrite } from '../api/useWrite';
-import { billingService } from '../billing/api';
 import { fulfilmentService } from '../fulfilment/api';
 import { Consequences, Previewed } from '../fulfilment/Consequences';
 import { useStepPreview } from '../fulfilment/preview';
@@ -15,7 +13,6 @@ import { useParam } from '../lib/useParam';
 import { useOvertime } from '../overtime/api';
 import { buyAgainPath } from '../purchase/paths';
 import { LinkButton } from '../ui/LinkButton';
-import { Loaded } from '../ui/Loaded';
 import { ProblemAlert } from '../ui/ProblemAlert';
 import { bookingService } from './api';
 import { DeliveryDialog } from './DeliveryDialog';
@@ -33,23 +30,6 @@ interface Props {
   fulfilment: Fulfilment | undefined;
 }
 
-function CancellationFee({ fen }: { fen: bigint }): ReactNode {
-  const [t, format] = [useT(), useFormat()];
-  if (fen === 0n) return <p>{t('There is no cancellation fee.', '本次取消免费。')}</p>;
-  return (
-    <Alert
-      type="warning"
-      showIcon
-      style={{ marginBottom: 16 }}
-      title={t(`Cancelling now costs ${format.money(fen)}.`, `现在取消需支付取消费 ${format.money(fen)}。`)}
-      description={t(
-        'The fee is returned as far as the machine time is booked again.',
-        '释放的时段再次售出后，相应部分将予以退还。',
-      )}
-    />
-  );
-}
-
 function FirmPremium({ bookingId }: { bookingId: string }): ReactNode {
   const [t, format] = [useT(), useFormat()];
   const owed = useOvertime({ bookingId }).filter(
@@ -62,34 +42,15 @@ function FirmPremium({ bookingId }: { bookingId: string }): ReactNode {
   );
 }
 
-function CancelDialog({ booking, fulfilment, onClose }: Props & { onClose: () => void }): ReactNode {
+function CancelDialog({ booking, onClose }: { booking: Booking; onClose: () => void }): ReactNode {
   const [t, { isBuyer }] = [useT(), usePermissions()];
   const cancel = useWrite((bookingId: string, requestId) => bookingService.cancelBooking({ bookingId, requestId }));
-  const isFair = fulfilment?.hasFairOutcomes;
   const preview = useStepPreview(
-    isFair ? { bookingId: booking.id, previewCancellation: true } : undefined,
+    { bookingId: booking.id, previewCancellation: true },
     (request) => fulfilmentService.getFulfilment(request),
     FEE_REFRESH_MS,
   );
-  const mayCost = isFair === false && isBuyer && Boolean(booking.commercialTerms?.cancellationFeeBp);
-  const fee = useQuery({
-    queryKey: ['cancellation-fee', booking.id],
-    queryFn: () => billingService.getCharges({ bookingId: booking.id }),
-    enabled: mayCost,
-    gcTime: 0,
-    refetchInterval: FEE_REFRESH_MS,
-  });
-  const begun = isFair
-    ? t('Work and trips that are done stay charged.', '已完成的加工和运输照常计费。')
-    : isBuyer
-      ? t(
-          'Work has begun, and what is done is charged. While an operation runs, only the alliance’s operator can cancel.',
-          '订单已开工，已完成的工序照常计费；工序加工期间只能由联盟运营方取消。',
-        )
-      : t(
-          'Work has begun. Tell the plant to stop. The work done so far is charged.',
-          '订单已开工，请通知工厂停止加工。已发生的工时照常计费。',
-        );
+
   return (
     <Modal
       open
@@ -99,7 +60,7 @@ function CancelDialog({ booking, fulfilment, onClose }: Props & { onClose: () =>
       okButtonProps={{
         danger: true,
         loading: cancel.pending,
-        disabled: !fulfilment || preview.blocks || (mayCost && !fee.data),
+        disabled: preview.blocks,
       }}
       onOk={async () => (await cancel.run(booking.id)) && onClose()}
       onCancel={onClose}
@@ -109,10 +70,9 @@ function CancelDialog({ booking, fulfilment, onClose }: Props & { onClose: () =>
           'Its machine time goes back to the pool. This cannot be undone.',
           '取消后，已占用的设备时段将被释放，且无法恢复。',
         )}{' '}
-        {hasBegun(booking) && begun}
+        {hasBegun(booking) && t('Work and trips that are done stay charged.', '已完成的加工和运输照常计费。')}
       </p>
       <FirmPremium bookingId={booking.id} />
-      {mayCost && <Loaded query={fee}>{(charges) => <CancellationFee fen={charges.cancellationFeeFen} />}</Loaded>}
       <Previewed preview={preview}>
         {({ consequences }) =>
           isBuyer && consequences.every(({ lines }) => lines.length === 0) ? (
@@ -136,8 +96,7 @@ export function OrderActions({ booking, fulfilment }: Props): ReactNode {
   const mayRedirect =
     mayAct &&
     booking.status === BookingStatus.COMPLETED &&
-    fulfilment?.hasFairOutcomes &&
-    fulfilment.transfers.some(({ cargo, sentAtS, receivedAtS }) => cargo === Cargo.PARTS && !sentAtS && !receivedAtS);
+    fulfilment?.transfers.some(({ cargo, sentAtS, receivedAtS }) => cargo === Cargo.PARTS && !sentAtS && !receivedAtS);
 
   return (
     <>
@@ -155,7 +114,7 @@ export function OrderActions({ booking, fulfilment }: Props): ReactNode {
       {mayRedirect && <Button onClick={() => setDialog('delivery')}>{t('Change delivery', '修改收货信息')}</Button>}
       {mayAct && dialog === 'delivery' && <DeliveryDialog booking={booking} onClose={close} />}
       <Suspense>{mayAct && dialog === 'amend' && <AmendDialog booking={booking} onClose={close} />}</Suspense>
-      {mayAct && dialog === 'cancel' && <CancelDialog booking={booking} fulfilment={fulfilment} onClose={close} />}
+      {mayAct && dialog === 'cancel' && <CancelDialog booking={booking} onClose={close} />}
     </>
   );
 }

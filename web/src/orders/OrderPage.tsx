@@ -48,7 +48,7 @@ export interface JustBooked {
   notes: Note[];
 }
 
-function Notices({ booking, isFair }: { booking: Booking; isFair?: boolean }): ReactNode {
+function Notices({ booking }: { booking: Booking }): ReactNode {
   const t = useT();
   const booked = useLocation().state as Partial<JustBooked> | null;
   const isNew = booked?.revision === `${booking.revision}`;
@@ -63,7 +63,7 @@ function Notices({ booking, isFair }: { booking: Booking; isFair?: boolean }): R
       )}
       {booking.status === BookingStatus.HELD && <HoldNotice booking={booking} />}
       {isNew && <Notes notes={booked.notes ?? []} />}
-      {isShort(booking) && <ShortDelivery booking={booking} isFair={isFair} />}
+      {isShort(booking) && <ShortDelivery booking={booking} />}
     </>
   );
 }
@@ -158,7 +158,7 @@ function Details({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
   const sessions = useSessions(booking.id, subLots).data ?? [];
   return (
     <div className="stack">
-      <Notices booking={booking} isFair={fulfilment?.hasFairOutcomes} />
+      <Notices booking={booking} />
       <Summary booking={booking} fulfilment={fulfilment} />
       <div className="order-columns">
         <div className="stack">
@@ -175,11 +175,7 @@ function Details({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfi
           )}
           {fulfilment && <EnquiryMessages fulfilment={fulfilment} />}
           <BookingOvertime bookingId={booking.id} />
-          <BookingCharges
-            booking={booking}
-            isNet={fulfilment?.hasFairOutcomes}
-            lastEvent={fulfilment?.timeline.at(-1)?.number}
-          />
+          <BookingCharges booking={booking} lastEvent={fulfilment?.timeline.at(-1)?.number} />
           {sessions.length > 0 && (
             <section className="panel">
               <h2>{t('Remote sessions', '远程操作记录')}</h2>

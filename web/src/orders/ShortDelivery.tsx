@@ -13,7 +13,7 @@ import { usePermissions } from './permissions';
 const amendmentService = clientOf(AmendmentService);
 
 /** The choice between accepting fewer pieces and having the rest remade. */
-export function ShortDelivery({ booking, isFair }: { booking: Booking; isFair?: boolean }): ReactNode {
+export function ShortDelivery({ booking }: { booking: Booking }): ReactNode {
   const [t, format, { mayAct }] = [useT(), useFormat(), usePermissions()];
   const bookingId = booking.id;
   const remake = useQuery({
@@ -28,8 +28,8 @@ export function ShortDelivery({ booking, isFair }: { booking: Booking; isFair?: 
   const [good, ordered] = [booking.delivery!.piecesGood, booking.order!.quantity];
   const amount = format.money(booking.delivery!.amountDueFen);
   const remade = remake.data?.booking;
-  // Under fair outcomes the order keeps its promise, so that says nothing about the remake.
-  const remadeBy = remade && format.dateTime((isFair ? remade.completesAtS : remade.promise?.byS) ?? 0);
+  // The order keeps its promise, so that says nothing about the remake.
+  const remadeBy = remade && format.dateTime(remade.completesAtS);
   return (
     <>
       <Alert

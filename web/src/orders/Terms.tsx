@@ -1,5 +1,4 @@
 import type { ReactNode } from 'react';
-import { useFulfilmentRules } from '../api/policy';
 import type { CommercialTerms } from '../gen/millpool/v1/terms_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
@@ -8,12 +7,12 @@ import { lineTerms, termFacts } from './termFacts';
 interface Props {
   terms: CommercialTerms | undefined;
   isHourly?: boolean;
-  /** Whether a booking has price lines. For a new one, the policy decides. */
+  /** False for a booking whose price has no other costs. */
   hasLines?: boolean;
 }
 
 /** The terms that bind a booking, or will. */
-export function Terms({ terms, isHourly, hasLines }: Props): ReactNode {
+export function Terms({ terms, isHourly, hasLines = true }: Props): ReactNode {
   const [t, format] = [useT(), useFormat()];
   const byUse = [
     t('Pay by use', '按用量计费'),
@@ -29,9 +28,8 @@ export function Terms({ terms, isHourly, hasLines }: Props): ReactNode {
       '无论是否使用，均按整个时段计费；设备停机或被其他任务占用的时间不计费。',
     ),
   ];
-  const rules = useFulfilmentRules();
   const facts = [isHourly ? byTime : byUse, ...termFacts(terms, t, format)];
-  if (!isHourly && (hasLines ?? rules?.fairOutcomes)) facts.push(lineTerms(t));
+  if (!isHourly && hasLines) facts.push(lineTerms(t));
 
   return (
     <ul className="term-list" aria-label={t('Terms', '商务条款')}>

@@ -1,7 +1,6 @@
 import { lazy, type ReactNode, useEffect, useState } from 'react';
 import { useParams } from 'react-router';
 import { useCatalogue, useCatalogueQuery } from '../api/catalogue';
-import { useFulfilmentRules, usePolicy } from '../api/policy';
 import { usePerson } from '../auth/session';
 import { useParam } from '../lib/useParam';
 import type { Draft } from '../orders/form/draft';
@@ -27,7 +26,7 @@ interface Opened {
 
 function EditedPurchase({ id, offered }: { id: string; offered: Draft['supplies'] }): ReactNode {
   const { companyId, login } = usePerson();
-  const alliance = { materials: useCatalogue().materials, rules: useFulfilmentRules(), offered };
+  const alliance = { materials: useCatalogue().materials, offered };
   const open = (): Editor => openEditor(`${companyId}.${login}`, id, alliance);
 
   const [opened, setOpened] = useState<Opened>(() => ({ id, editor: open(), serial: 0 }));
@@ -49,7 +48,6 @@ function EditedPurchase({ id, offered }: { id: string; offered: Draft['supplies'
 /** A purchase, a quotation or a single enquiry. The first letter of the id says which. */
 export default function PurchasePage(): ReactNode {
   const { id = '' } = useParams();
-  const policy = usePolicy();
   const catalogue = useCatalogueQuery();
   const offered = useOfferedSupplies();
   const [repeatedId] = useParam(AGAIN_PARAM);
@@ -60,5 +58,5 @@ export default function PurchasePage(): ReactNode {
   if (id === 'new' && repeatedId) return <Repeating bookingId={repeatedId} />;
 
   const page = offered ? <EditedPurchase id={id} offered={offered} /> : <Loading />;
-  return <Loaded query={policy}>{() => <Loaded query={catalogue}>{() => page}</Loaded>}</Loaded>;
+  return <Loaded query={catalogue}>{() => page}</Loaded>;
 }

@@ -10,7 +10,7 @@ export function SharedSupplies(): ReactNode {
   const t = useT();
   const editor = useEditor();
   const rows = editor.rows.filter((row) => !editor.isSent(row));
-  if (!editor.alliance.rules?.fairOutcomes || rows.length === 0) return null;
+  if (rows.length === 0) return null;
 
   function set(supply: 'material' | 'delivery', isWanted: boolean): void {
     for (const { key, draft } of rows) editor.changeDraft(key, { supplies: { ...draft.supplies, [supply]: isWanted } });

@@ -1,6 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
 import { clientOf } from '../api/client';
-import { useFulfilmentRules } from '../api/policy';
 import type { Draft } from '../orders/form/draft';
 
 async function offeredSupplies(): Promise<Draft['supplies']> {
@@ -12,13 +11,11 @@ async function offeredSupplies(): Promise<Draft['supplies']> {
 
 /** Whether any plant lists material and delivery; undefined while that loads. It is only a default, so it cannot fail. */
 export function useOfferedSupplies(): Draft['supplies'] | undefined {
-  const isEnabled = !!useFulfilmentRules()?.fairOutcomes;
   const query = useQuery({
     queryKey: ['default-supplies'],
     queryFn: () => offeredSupplies().catch(() => ({})),
-    enabled: isEnabled,
     gcTime: 0,
   });
 
-  return isEnabled ? query.data : {};
+  return query.data;
 }

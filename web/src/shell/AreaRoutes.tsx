@@ -2,10 +2,6 @@ import { lazy, type ReactNode } from 'react';
 import { Navigate, Route, Routes } from 'react-router';
 import { useMay, useMayEditCompany } from '../auth/rights';
 import { Duty } from '../gen/millpool/v1/people_pb';
-import { usePolicy } from '../api/policy';
-import { usePerson } from '../auth/session';
-import { Role } from '../gen/millpool/v1/admin_pb';
-import { Loading } from '../ui/Loaded';
 import { NotFound } from './NotFound';
 
 const Account = lazy(() => import('../auth/Account'));
@@ -14,13 +10,9 @@ const CompanyPage = lazy(() => import('../company/CompanyPage'));
 const DeliveryNotePage = lazy(() => import('../fulfilment/DeliveryNotePage'));
 const ReceiptPage = lazy(() => import('../fulfilment/ReceiptPage'));
 
-/** A buyer starts at its to-do list, which only the fulfilment rules fill. */
+/** A person who only does the accounts starts at the bills. */
 function Home({ otherwise }: { otherwise: string }): ReactNode {
-  const [policy, { role }] = [usePolicy(), usePerson()];
-  if (!useMay(Duty.PLANNER, Duty.SHOP_FLOOR)) return <Navigate to="/billing" replace />;
-  if (role !== Role.BUYER) return <Navigate to={otherwise} replace />;
-  if (policy.isPending) return <Loading />;
-  return <Navigate to={policy.data?.fulfilment?.enabled ? '/todo' : otherwise} replace />;
+  return <Navigate to={useMay(Duty.PLANNER, Duty.SHOP_FLOOR) ? otherwise : '/billing'} replace />;
 }
 
 /** An area's own routes, with those that every area has. */

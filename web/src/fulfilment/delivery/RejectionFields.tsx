@@ -21,7 +21,7 @@ interface Props {
   photos: Photos;
 }
 
-export function RejectionFields({ line: { transfer, lot }, path, photos }: Props): ReactNode {
+export function RejectionFields({ line: { transfer }, path, photos }: Props): ReactNode {
   const t = useT();
   const fulfilment = useFulfilment(transfer.bookingId).data;
   const uploads = useUploads(photos, FILES_MAX);
@@ -35,7 +35,7 @@ export function RejectionFields({ line: { transfer, lot }, path, photos }: Props
   return (
     <div className="act-form">
       <TextField name={[...path, 'reason']} step={stepOf(Action.REJECT_PARTS, t)!} hasFiles={false} />
-      <RemedyFields path={path} lot={lot} makers={fulfilment ? makersOf(transfer, fulfilment) : []} />
+      <RemedyFields path={path} makers={fulfilment ? makersOf(transfer, fulfilment) : []} />
       <Form.Item name={[...path, 'uploads']} rules={[{ validator: checkUploads }]}>
         <PhotoFields drawings={drawings} uploads={uploads} onKeep={(kept) => photos.set({ drawings: kept })} />
       </Form.Item>

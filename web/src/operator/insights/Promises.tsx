@@ -65,8 +65,8 @@ function History({ history }: { history: GetPromiseHistoryResponse }): ReactNode
       <Section
         title={title}
         hint={t(
-          'Orders under the fulfilment rules. One that is cancelled while overdue or at risk counts as broken.',
-          '统计按履约规则下单的订单。逾期或交期有风险时取消的订单计为未按期。',
+          'An order that is cancelled while overdue or at risk counts as broken.',
+          '逾期或交期有风险时取消的订单计为未按期。',
         )}
       >
         {days.length > 1 && <Chart option={option} label={title} height={240} />}

@@ -100,10 +100,6 @@ function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
   }
 
   const isEdited = state === 'edited' || state === 'conflict';
-  const hasRules = base.fulfilment?.enabled;
-  const rules = (
-    <FulfilmentRules policy={base} onSwitched={(latest) => rebase(latest, isEdited ? 'edited' : 'saved')} />
-  );
   const conflict = t(
     'Someone else has changed the policy. Their changes are now in the form, together with yours. Check it and save again.',
     '其他人刚刚修改了规则。表单已合并对方的修改并保留了您的输入，请核对后再次保存。',
@@ -123,13 +119,13 @@ function PolicyForm({ loaded }: { loaded: Policy }): ReactNode {
     >
       <Group group={commercial} />
       <CreditLimits />
-      {hasRules ? <Group group={hours} /> : rules}
+      <Group group={hours} />
       <details ref={advanced} className="fold">
         <summary>
           {t('Advanced settings: deadlines, planning, transport and records', '高级设置：时限、排产、运输与记录')}
         </summary>
         <div className="stack">
-          {hasRules && rules}
+          <FulfilmentRules onRestored={(latest) => rebase(latest, isEdited ? 'edited' : 'saved')} />
           {groups.map((group, index) => (
             <Group key={index} group={group} />
           ))}

@@ -26,10 +26,7 @@ function settingsOf(policy: Policy, fields: PolicyField[], t: Translate): [label
   const list = (rows: object[]): string => rows.map((row) => Object.values(row).join(' ')).join('; ') || '–';
 
   return [
-    [t('Fulfilment rules', '履约规则'), state(policy.fulfilment?.enabled)],
-    [t('Fair outcomes', '公平处理规则'), state(texts.fairOutcomes)],
     [t('Plan with learned times', '参考实际工时排产'), state(texts.learnTimes)],
-    [t('Adaptive reserves', '自动调整交期余量'), state(texts.adaptiveReserves)],
     [t('A block breaks a setup', '占用时段后需重新调机'), state(texts.ownWorkBreaksSetup)],
     [t('Second factor for operators', '运营方两步验证'), state(policy.operatorsNeedTotp)],
     ...fields.map(({ label, path, unit }): [string, string] => [label, `${texts.numbers[path]} ${unit.name}`]),
@@ -41,7 +38,8 @@ function settingsOf(policy: Policy, fields: PolicyField[], t: Translate): [label
 
 function Changes({ policy, saved, fields }: Pick<Props, 'policy' | 'fields'> & { saved: Policy }): ReactNode {
   const t = useT();
-  const after = settingsOf(saved, fields, t);
+  // A file without fulfilment rules leaves them as they are.
+  const after = settingsOf({ ...saved, fulfilment: saved.fulfilment ?? policy.fulfilment }, fields, t);
   const rows = settingsOf(policy, fields, t)
     .map(([label, value], index): Compared => [label, value, after[index]![1]])
     .filter(([, from, to]) => from !== to);

@@ -84,14 +84,11 @@ test("a conflict keeps both people's credit limits", () => {
   );
 });
 
-test('overtime and adaptive reserves stay absent until edited, and are turned off explicitly', () => {
+test('the overtime limit stays absent until edited, and is turned off explicitly', () => {
   const rules = fulfilmentFields(translators.en);
   const absent = create(PolicySchema, { fulfilment: { enabled: true } });
   const texts = textsOf(absent, rules);
   expect(policyOf(absent, texts, rules)).toEqual(absent);
-  const on = create(PolicySchema, { fulfilment: { enabled: true, adaptiveReserves: true, overtimeLimitFen: 50_000 } });
-  expect(policyOf(on, { ...texts, adaptiveReserves: false }, rules).fulfilment).toMatchObject({
-    adaptiveReserves: false,
-    overtimeLimitFen: 0,
-  });
+  const on = create(PolicySchema, { fulfilment: { enabled: true, overtimeLimitFen: 50_000 } });
+  expect(policyOf(on, texts, rules).fulfilment!.overtimeLimitFen).toBe(0);
 });

@@ -26,13 +26,10 @@ export interface PolicyTexts {
   numbers: Record<string, string>;
   factors: FactorTexts[];
   limits: LimitTexts[];
-  /** Webhook origins, one per line; absent while the fulfilment rules are off. */
+  /** Webhook origins, one per line. */
   origins?: string;
-  /** The fulfilment rules' switches; absent likewise. */
   learnTimes?: boolean;
   ownWorkBreaksSetup?: boolean;
-  fairOutcomes?: boolean;
-  adaptiveReserves?: boolean;
 }
 
 /** The policy under the API's field names. */
@@ -60,8 +57,6 @@ export function textsOf(policy: Policy, fields: PolicyField[]): PolicyTexts {
     origins: policy.fulfilment?.webhookOrigins.join('\n'),
     learnTimes: policy.fulfilment?.learnTimes,
     ownWorkBreaksSetup: policy.fulfilment?.ownWorkBreaksSetup,
-    fairOutcomes: policy.fulfilment?.fairOutcomes,
-    adaptiveReserves: policy.fulfilment?.adaptiveReserves,
     limits: (policy.commercial?.creditLimits ?? []).map(({ buyerId, limitFen }) => ({
       buyer: buyerId,
       limit: MONEY.show(Number(limitFen)),
@@ -94,8 +89,6 @@ export function policyOf(base: Policy, texts: PolicyTexts, fields: PolicyField[]
   if (origins) put(json, 'fulfilment.webhook_origins', origins);
   if (texts.learnTimes !== undefined) put(json, 'fulfilment.learn_times', texts.learnTimes);
   if (texts.ownWorkBreaksSetup !== undefined) put(json, 'fulfilment.own_work_breaks_setup', texts.ownWorkBreaksSetup);
-  if (texts.fairOutcomes !== undefined) put(json, 'fulfilment.fair_outcomes', texts.fairOutcomes);
-  if (texts.adaptiveReserves !== undefined) put(json, 'fulfilment.adaptive_reserves', texts.adaptiveReserves);
   json.grid_factors = texts.factors.map(({ region, year, factor, basis, source }) => ({
     region: region.trim(),
     year: YEAR.read(year),
@@ -123,8 +116,6 @@ export function rebased(base: PolicyTexts, mine: PolicyTexts, theirs: PolicyText
     origins: mine.origins === base.origins ? theirs.origins : mine.origins,
     learnTimes: (mine.learnTimes === base.learnTimes ? theirs : mine).learnTimes,
     ownWorkBreaksSetup: (mine.ownWorkBreaksSetup === base.ownWorkBreaksSetup ? theirs : mine).ownWorkBreaksSetup,
-    fairOutcomes: (mine.fairOutcomes === base.fairOutcomes ? theirs : mine).fairOutcomes,
-    adaptiveReserves: (mine.adaptiveReserves === base.adaptiveReserves ? theirs : mine).adaptiveReserves,
     factors: hasEditedFactors ? mine.factors : theirs.factors,
     limits: rebasedLimits(base.limits, mine.limits, theirs.limits),
   };

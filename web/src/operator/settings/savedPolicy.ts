@@ -1,6 +1,5 @@
 import { create, fromJson, type JsonObject, toJson } from '@bufbuild/protobuf';
 import { type Policy, PolicySchema } from '../../gen/millpool/v1/admin_pb';
-import { FulfilmentRulesSchema } from '../../gen/millpool/v1/fulfilment_terms_pb';
 import { CommercialRulesSchema } from '../../gen/millpool/v1/terms_pb';
 
 /** Protobuf's JSON quotes 64-bit numbers, and the command line refuses a quoted amount without a unit. */
@@ -17,11 +16,7 @@ export function writePolicy(policy: Policy): string {
 function stateWhatIsOff(policy: Policy): Policy {
   policy.commercial ??= create(CommercialRulesSchema);
   policy.operatorsNeedTotp ??= false;
-
-  policy.fulfilment ??= create(FulfilmentRulesSchema);
-  policy.fulfilment.fairOutcomes ??= false;
-  policy.fulfilment.adaptiveReserves ??= false;
-  policy.fulfilment.overtimeLimitFen ??= 0;
+  if (policy.fulfilment) policy.fulfilment.overtimeLimitFen ??= 0;
   return policy;
 }
 

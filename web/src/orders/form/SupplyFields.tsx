@@ -1,6 +1,5 @@
 import { Checkbox, Select } from 'antd';
 import { lazy, type ReactNode, Suspense } from 'react';
-import { useFulfilmentRules } from '../../api/policy';
 import { useFullPlantName } from '../../company/members';
 import { Handover, MaterialSupply } from '../../gen/millpool/v1/fulfilment_terms_pb';
 import { useT } from '../../i18n';
@@ -28,8 +27,8 @@ function Offers({ about }: { about: keyof Draft['supplies'] }): ReactNode {
 
 /** Whether the price includes the route's outside steps. */
 export function OutsideSupplyField(): ReactNode {
-  const [t, rules, { draft, change }] = [useT(), useFulfilmentRules(), useDraftForm()];
-  if (!rules?.fairOutcomes || draft.steps.every(({ kind }) => kind === 'machine')) return null;
+  const [t, { draft, change }] = [useT(), useDraftForm()];
+  if (draft.steps.every(({ kind }) => kind === 'machine')) return null;
   return (
     <>
       <Checkbox
@@ -43,15 +42,9 @@ export function OutsideSupplyField(): ReactNode {
   );
 }
 
-/** How the material arrives and the parts leave. Without the fulfilment rules, there is only the material's date. */
+/** How the material arrives and the parts leave. */
 export function SupplyFields(): ReactNode {
-  const [t, rules, { plants }, plantName, { draft, change }] = [
-    useT(),
-    useFulfilmentRules(),
-    usePlants(),
-    useFullPlantName(),
-    useDraftForm(),
-  ];
+  const [t, { plants }, plantName, { draft, change }] = [useT(), usePlants(), useFullPlantName(), useDraftForm()];
   const {
     materialSupply = MaterialSupply.UNSPECIFIED,
     materialPlantId,
@@ -62,25 +55,14 @@ export function SupplyFields(): ReactNode {
   const { material, delivery } = draft.supplies;
   const set = (options: Draft['options'], supplies?: Draft['supplies']): void =>
     change({ options: { ...draft.options, ...options }, supplies: { ...draft.supplies, ...supplies } });
-  const priced = (label: string) => (rules?.fairOutcomes ? [{ value: PRICED, label }] : []);
-  const release = (
-    <DraftField
-      name="release"
-      label={releaseName(t, material)}
-      kind="date"
-      hint={t('Empty means now', material ? '留空表示尽快' : '留空表示已备好')}
-    />
-  );
-  if (!rules) return <div className="draft-grid">{release}</div>;
+
   return (
     <div className="draft-grid">
       <Field
         name="materialSupply"
         label={t('Material supply', '供料方式')}
         hint={
-          material
-            ? t('In the price', '报价含材料，无需发料')
-            : t('Not in the price', rules.fairOutcomes ? '报价不含材料，可选包工包料' : '报价不含材料')
+          material ? t('In the price', '报价含材料，无需发料') : t('Not in the price', '报价不含材料，可选包工包料')
         }
       >
         {(control) => (
@@ -93,7 +75,7 @@ export function SupplyFields(): ReactNode {
                 value,
                 label: supplyName(value, t),
               })),
-              ...priced(supplyName(undefined, t, true)),
+              { value: PRICED, label: supplyName(undefined, t, true) },
             ]}
             onChange={(value) =>
               set(
@@ -104,7 +86,12 @@ export function SupplyFields(): ReactNode {
           />
         )}
       </Field>
-      {release}
+      <DraftField
+        name="release"
+        label={releaseName(t, material)}
+        kind="date"
+        hint={t('Empty means now', material ? '留空表示尽快' : '留空表示已备好')}
+      />
       <Offers about="material" />
       {materialSupply === MaterialSupply.AT_PLANT && (
         <Field name="materialPlantId" label={t('Plant that has the material', '材料所在工厂')} wide>
@@ -127,7 +114,7 @@ export function SupplyFields(): ReactNode {
             value={delivery ? PRICED : handover || Handover.DELIVER}
             options={[
               ...[Handover.DELIVER, Handover.COLLECT].map((value) => ({ value, label: handoverName(value, t) })),
-              ...priced(handoverName(undefined, t, true)),
+              { value: PRICED, label: handoverName(undefined, t, true) },
             ]}
             onChange={(value) =>
               set({ handover: value === PRICED ? Handover.DELIVER : value }, { delivery: value === PRICED })

@@ -2,13 +2,7 @@
 
 import { classId } from '../../api/catalogue';
 import { type Booking, type Operation, type Order, PauseRule } from '../../gen/millpool/v1/booking_pb';
-import {
-  type FulfilmentRules,
-  Handover,
-  MaterialSupply,
-  type NcProgram,
-  type OrderOptions,
-} from '../../gen/millpool/v1/fulfilment_terms_pb';
+import { Handover, MaterialSupply, type NcProgram, type OrderOptions } from '../../gen/millpool/v1/fulfilment_terms_pb';
 import { nowS } from '../../lib/clock';
 import { edgesOf, lengthAxisOf } from '../stock';
 import { DETAILS, OPERATION, ORDER, type Typed, typedOf } from './bindings';
@@ -92,17 +86,11 @@ export function emptyDraft(): Draft {
   };
 }
 
-/** A new order's draft, with the options that apply with or without the fulfilment rules. */
-export function withDefaults(draft: Draft, rules: FulfilmentRules | undefined): Draft {
-  const { materialSupply, handover, excludedMembers, allowedMembers, preferredPlantIds } = draft.options;
-  const options = rules
-    ? {
-        ...draft.options,
-        materialSupply: materialSupply || MaterialSupply.BUYER_SENDS,
-        handover: handover || Handover.DELIVER,
-      }
-    : { preferredPlantIds, excludedMembers, allowedMembers };
-  return { ...draft, options, supplies: rules?.fairOutcomes ? draft.supplies : {} };
+/** Unless the buyer has chosen otherwise, it sends the material and the plant sends the parts. */
+export function withDefaults(draft: Draft): Draft {
+  const materialSupply = draft.options.materialSupply || MaterialSupply.BUYER_SENDS;
+  const handover = draft.options.handover || Handover.DELIVER;
+  return { ...draft, options: { ...draft.options, materialSupply, handover } };
 }
 
 function outsideSteps(name: string, waitS: number): OutsideStep[] {

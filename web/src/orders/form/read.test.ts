@@ -5,7 +5,7 @@ import { CatalogueEntrySchema } from '../../gen/millpool/v1/catalogue_pb';
 import { MaterialSupply } from '../../gen/millpool/v1/fulfilment_terms_pb';
 import { translators } from '../../i18n';
 import { stockText } from '../stock';
-import { type Draft, draftOf, emptyDraft, machineStep, referenceWithPart, reorderOf, withDefaults } from './draft';
+import { type Draft, draftOf, emptyDraft, machineStep, referenceWithPart, reorderOf } from './draft';
 import { estimateMassKg, searchCatalogue } from './materials';
 import { fieldOf, readDraft } from './read';
 
@@ -88,13 +88,12 @@ test('an amendment keeps round stock, the part number and the options', () => {
   expect(readDraft(draftOf(order), materials, translators.en).order).toEqual(order);
 });
 
-test('supplies replace the buyer’s material, survive a repeat, and need the rules', () => {
+test('supplies replace the buyer’s material, and survive a repeat', () => {
   const orderOf = (given: Draft) => readDraft(given, materials, translators.en).order!;
   const supplies = { material: true, outsideSteps: true, delivery: true };
   const supplied = { ...draft, supplies, options: { materialSupply: MaterialSupply.BUYER_SENDS } };
   expect(orderOf(supplied).options!.materialSupply).toBe(MaterialSupply.UNSPECIFIED);
   expect(orderOf(reorderOf(orderOf(supplied))).supplies).toMatchObject(supplies);
-  expect(orderOf(withDefaults(supplied, undefined)).supplies).toBeUndefined();
 });
 
 test.each([

@@ -108,7 +108,7 @@ function withDetails(quoted: Order, { contactName, contactPhone, address }: Cont
     deliveryAddress: address,
     drawings,
   };
-  // The fulfilment rules apply, so the plant is asked to send the parts.
+  // The plant is asked to send the parts.
   if (order.options?.materialSupply) order.options.handover ||= Handover.DELIVER;
   return order;
 }

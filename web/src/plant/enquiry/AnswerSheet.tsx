@@ -29,7 +29,6 @@ interface Props {
   parts: Part[];
   classIds: string[];
   priceList: PriceList;
-  mayFix: boolean;
 }
 
 interface Answer {
@@ -80,7 +79,7 @@ function showFirstFault(sheet: HTMLElement | null): void {
 }
 
 /** A row for each part, and one button that sends their answers. A part that still lacks its blank is left for later. */
-export function AnswerSheet({ storageKey, parts, classIds, priceList, mayFix }: Props): ReactNode {
+export function AnswerSheet({ storageKey, parts, classIds, priceList }: Props): ReactNode {
   const t = useT();
   const names = useCatalogue();
   const now = useNow();
@@ -95,8 +94,7 @@ export function AnswerSheet({ storageKey, parts, classIds, priceList, mayFix }: 
   const wanted = editable.filter((part) => !formOf(part).isDeferred);
   const delivered = wanted.filter((part) => delivers(formOf(part).draft));
 
-  const chosenTerms = edits.terms ?? initialTerms(parts, now);
-  const typedTerms = { ...chosenTerms, isFixed: mayFix && chosenTerms.isFixed };
+  const typedTerms = edits.terms ?? initialTerms(parts, now);
   const context = { terms: readTerms(typedTerms, delivered, t), priceList, names, t };
   const priced = usePriced(wanted, formOf, context);
 

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { useParams } from 'react-router';
 import { classId } from '../../api/catalogue';
-import { useFulfilmentRules, usePolicy } from '../../api/policy';
+import { usePolicy } from '../../api/policy';
 import type { Enquiry } from '../../gen/millpool/v1/parts_pb';
 import { useT } from '../../i18n';
 import { useFormat } from '../../lib/format';
@@ -55,7 +55,6 @@ function Answers({ parts, plantId, storageKey }: { parts: Part[]; plantId: strin
   const machines = useMachines(plantId);
   const priceList = usePriceList(plantId);
   const policy = usePolicy();
-  const mayFix = Boolean(useFulfilmentRules()?.fairOutcomes);
 
   const pending = [machines, priceList, policy].find(({ data }) => !data);
   if (pending) return <Loaded<unknown> query={pending}>{() => null}</Loaded>;
@@ -68,7 +67,6 @@ function Answers({ parts, plantId, storageKey }: { parts: Part[]; plantId: strin
       parts={parts}
       classIds={classIds}
       priceList={priceList.data!}
-      mayFix={mayFix}
     />
   );
 }

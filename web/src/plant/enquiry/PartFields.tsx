@@ -3,7 +3,6 @@
 import { Alert } from 'antd';
 import type { ReactNode } from 'react';
 import { useCatalogue } from '../../api/catalogue';
-import { useFulfilmentRules } from '../../api/policy';
 import { problemOf } from '../../api/problem';
 import { DraftSource } from '../../gen/millpool/v1/parts_pb';
 import { useT } from '../../i18n';
@@ -129,7 +128,6 @@ function StepDetails({ priced: { part, form }, classIds }: Props): ReactNode {
 /** What an ordinary answer leaves as it is. */
 function RareFields(props: Props): ReactNode {
   const t = useT();
-  const rules = useFulfilmentRules();
   const { errors } = useDraftForm();
   const { part, form } = props.priced;
   const { isFixed } = props.context.terms;
@@ -172,15 +170,13 @@ function RareFields(props: Props): ReactNode {
           placeholder="0"
         />
       )}
-      {rules && (
-        <TextField
-          {...bind(props, 'oneOff')}
-          label={t('One-off cost', '一次性费用')}
-          kind="number"
-          unit={t('yuan', '元')}
-          hint={t('Such as a fixture. Name it below.', '如工装夹具，请在说明中注明')}
-        />
-      )}
+      <TextField
+        {...bind(props, 'oneOff')}
+        label={t('One-off cost', '一次性费用')}
+        kind="number"
+        unit={t('yuan', '元')}
+        hint={t('Such as a fixture. Name it below.', '如工装夹具，请在说明中注明')}
+      />
       <TextField
         {...bind(props, 'remark')}
         wide

@@ -1,6 +1,6 @@
 import { Alert, Radio } from 'antd';
 import type { ReactNode } from 'react';
-import { useFulfilmentRules, usePolicy } from '../../api/policy';
+import { usePolicy } from '../../api/policy';
 import { useT } from '../../i18n';
 import { useNow } from '../../lib/clock';
 import { useFormat } from '../../lib/format';
@@ -55,7 +55,6 @@ function Rule({ typed, parts, context }: Props): ReactNode {
 /** How the plant is paid, for how long that holds, and its price for delivery. */
 export function TermsFields(props: Props): ReactNode {
   const t = useT();
-  const mayFix = useFulfilmentRules()?.fairOutcomes;
   const { typed, parts, delivered, context, isChecked, onChange } = props;
   const { faults } = context.terms;
 
@@ -78,31 +77,29 @@ export function TermsFields(props: Props): ReactNode {
       <div className="draft-fields">
         {isUnlisted && delivery && <div className="draft-grid">{delivery}</div>}
         <Rule {...props} />
-        {mayFix && (
-          <More title={t('Other terms', '修改条件')} names={isUnlisted ? ['validDays'] : ['validDays', 'delivery']}>
-            <Radio.Group
-              className="enquiry-wide"
-              aria-label={t('Pay', '计价方式')}
-              value={typed.isFixed}
-              options={[
-                { value: true, label: t('Fixed price', '固定单价') },
-                { value: false, label: t('Pay by use', '按实际工时') },
-              ]}
-              onChange={({ target }) => onChange({ ...typed, isFixed: target.value as boolean })}
+        <More title={t('Other terms', '修改条件')} names={isUnlisted ? ['validDays'] : ['validDays', 'delivery']}>
+          <Radio.Group
+            className="enquiry-wide"
+            aria-label={t('Pay', '计价方式')}
+            value={typed.isFixed}
+            options={[
+              { value: true, label: t('Fixed price', '固定单价') },
+              { value: false, label: t('Pay by use', '按实际工时') },
+            ]}
+            onChange={({ target }) => onChange({ ...typed, isFixed: target.value as boolean })}
+          />
+          {typed.isFixed && (
+            <TextField
+              name="validDays"
+              label={t('Prices hold for', '报价有效期')}
+              kind="number"
+              unit={t('days', '天')}
+              value={typed.validDays}
+              onChange={(validDays) => onChange({ ...typed, validDays })}
             />
-            {typed.isFixed && (
-              <TextField
-                name="validDays"
-                label={t('Prices hold for', '报价有效期')}
-                kind="number"
-                unit={t('days', '天')}
-                value={typed.validDays}
-                onChange={(validDays) => onChange({ ...typed, validDays })}
-              />
-            )}
-            {!isUnlisted && delivery}
-          </More>
-        )}
+          )}
+          {!isUnlisted && delivery}
+        </More>
         <VatWarning parts={parts} />
       </div>
     </DraftContext>

@@ -19,9 +19,8 @@ export function reviewRules(t: Translate): { value: ReviewRule; label: string }[
 export function ReviewFields({ review }: { review: ReviewRule }): ReactNode {
   const [t, rules] = [useT(), useFulfilmentRules()];
   const time = useFormat().duration(rules?.reviewS ?? 0);
-  const effect = rules
-    ? t(`${time} of working time without an answer count as declining.`, `工作时间内 ${time}未答复视为拒单。`)
-    : t('Reviews begin when the operator turns on the fulfilment rules.', '运营方启用履约规则后，人工确认才会生效。');
+  const effect =
+    rules && t(`${time} of working time without an answer count as declining.`, `工作时间内 ${time}未答复视为拒单。`);
   const risk = t(
     'You then accept the buyer’s minutes unseen, and they limit your pay.',
     '自动接单即认可需求方填写的工时，加工费以该工时为上限。',

@@ -1,9 +1,8 @@
 import { DeleteOutlined } from '@ant-design/icons';
 import { useIsFetching } from '@tanstack/react-query';
-import { Alert, Button } from 'antd';
+import { Button } from 'antd';
 import type { ReactNode } from 'react';
 import { useParams } from 'react-router';
-import { usePolicy } from '../../api/policy';
 import type { SupplyRate } from '../../gen/millpool/v1/supplies_pb';
 import { type Translate, useT } from '../../i18n';
 import { useOpenDialog } from '../../ui/DialogHost';
@@ -77,7 +76,7 @@ function Rates(prices: Prices): ReactNode {
 
 /** A plant's prices for material, outside steps and delivery. */
 export default function PriceListPage(): ReactNode {
-  const [t, policy, plantId = ''] = [useT(), usePolicy().data, useParams().plantId];
+  const [t, plantId = ''] = [useT(), useParams().plantId];
   const name = usePlants().data?.find(({ id }) => id === plantId)?.name ?? plantId;
   const query = usePriceList(plantId);
   return (
@@ -92,16 +91,6 @@ export default function PriceListPage(): ReactNode {
       <Loaded query={query}>
         {(list) => (
           <div className="stack plant-cards">
-            {policy && !(policy.fulfilment?.enabled && policy.fulfilment.fairOutcomes) && (
-              <Alert
-                type="info"
-                showIcon
-                title={t(
-                  'Buyers can order these once the operator turns on fair outcomes.',
-                  '运营方启用公平处理规则后，需求方才能选购这些项目。',
-                )}
-              />
-            )}
             {KINDS.map((kind) => (
               <Rates key={kind} plantId={plantId} list={list} kind={kind} />
             ))}

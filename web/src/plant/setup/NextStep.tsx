@@ -2,7 +2,6 @@
 
 import { Button } from 'antd';
 import { lazy, type ReactNode, Suspense, useState } from 'react';
-import { useFulfilmentRules } from '../../api/policy';
 import { useMay } from '../../auth/rights';
 import type { Offer } from '../../gen/millpool/v1/capacity_pb';
 import { Duty } from '../../gen/millpool/v1/people_pb';
@@ -58,9 +57,8 @@ function PricesStep(): ReactNode {
   const { id } = usePlant();
   const key = `machining-only.${id}`;
   const [isSkipped, setSkipped] = useState(() => load<boolean>('localStorage', key));
-  const rules = useFulfilmentRules();
   const isDraft = useIncomplete(id)?.isDraft;
-  const isAsked = Boolean(rules?.fairOutcomes) && !isDraft && !isSkipped;
+  const isAsked = !isDraft && !isSkipped;
   const list = usePriceList(id, isAsked);
 
   function skip(): void {

@@ -1,5 +1,4 @@
 import type { ReactNode } from 'react';
-import { useFulfilmentRules } from '../../api/policy';
 import { useT } from '../../i18n';
 import './setup.css';
 
@@ -12,8 +11,8 @@ export function SetupPanel({ step, children }: { step: SetupStep; children: Reac
     ['plant', t('Plant', '工厂')],
     ['machines', t('Machines', '设备')],
     ['shifts', t('Shifts', '班次')],
+    ['prices', t('Prices', '价目')],
   ];
-  if (useFulfilmentRules()?.fairOutcomes) steps.push(['prices', t('Prices', '价目')]);
   const current = steps.findIndex(([name]) => name === step);
 
   return (

@@ -1,4 +1,4 @@
-/** The pay that a finish or a scrap report leads to, under the rules for fair outcomes. */
+/** The pay that a finish or a scrap report leads to. */
 
 import type { ReactNode } from 'react';
 import { useFulfilmentRules } from '../../api/policy';
@@ -27,7 +27,6 @@ interface PreviewedPay {
 }
 
 export interface Pay extends Preview<PreviewedPay> {
-  isFair: boolean;
   fulfilment: Fulfilment | undefined;
 }
 
@@ -53,11 +52,10 @@ export function usePay(bookingId: string | undefined, request: ReportRequest | u
   const { data: fulfilment, isLoading } = useFulfilment(bookingId ?? '', Boolean(bookingId));
   const seesMoney = useSeesMoney();
   const backdateS = useFulfilmentRules()?.backdateS ?? BACKDATE_MIN_S;
-  const isFair = fulfilment?.hasFairOutcomes ?? false;
 
   const isDated = fulfilment && request?.report?.case === 'finished' && backdateS >= BACKDATE_MIN_S;
-  const preview = usePayPreview(isFair ? request : undefined, isDated ? () => presentS(fulfilment) : undefined);
-  return { ...preview, isFair, fulfilment, blocks: preview.blocks || (seesMoney && isLoading) };
+  const preview = usePayPreview(fulfilment && request, isDated ? () => presentS(fulfilment) : undefined);
+  return { ...preview, fulfilment, blocks: preview.blocks || (seesMoney && isLoading) };
 }
 
 export function ReportPay({ pay, isFinish }: { pay: Preview<PreviewedPay>; isFinish?: boolean }): ReactNode {

@@ -33,13 +33,10 @@ export function useDoubt(): [Problem | undefined, (refusal: Problem) => boolean]
 export function ReportTimes({
   isFinish,
   isOpen,
-  isFair,
   doubt,
 }: {
   isFinish?: boolean;
   isOpen?: boolean;
-  /** The dialog states the times and the rule for pay itself. */
-  isFair?: boolean;
   doubt?: Problem;
 }): ReactNode {
   const [t, server, zone] = [useT(), useServerText(), useZone()];
@@ -61,11 +58,7 @@ export function ReportTimes({
     <>
       {doubt && <Alert type="warning" showIcon title={server.problem(doubt, { zone })} />}
       {doubt && (
-        <Form.Item
-          name="confirmed"
-          valuePropName="checked"
-          extra={isFinish && !isFair && t('You are paid for the time that you report.', '加工费按所报工时计算。')}
-        >
+        <Form.Item name="confirmed" valuePropName="checked">
           <Checkbox autoFocus>{t('I have checked it, and the report is right', '已核实，报工无误')}</Checkbox>
         </Form.Item>
       )}

@@ -1,6 +1,5 @@
 import { Button } from 'antd';
 import type { ReactNode } from 'react';
-import { useFulfilmentRules } from '../../api/policy';
 import { useT } from '../../i18n';
 import { useOpenDialog } from '../../ui/DialogHost';
 import { FormDialog } from '../../ui/FormDialog';
@@ -22,9 +21,7 @@ function SlotDialog({
   const report = isInUse
     ? ({ case: 'finished', value: { bookingId, piecesGood: 1 } } as const)
     : ({ case: 'started', value: { bookingId } } as const);
-  // A slot never says that it has fair outcomes, so the policy decides.
-  const isFair = useFulfilmentRules()?.fairOutcomes;
-  const pay = usePayPreview(isInUse && isFair ? { machineId, report } : undefined);
+  const pay = usePayPreview(isInUse ? { machineId, report } : undefined);
   return (
     <FormDialog
       title={`${label} · ${bookingId}`}

@@ -298,9 +298,9 @@ export function FinishDialog(props: TaskProps): ReactNode {
         )}
         {/* A doubt may state a time of its own, which can count from before the start. */}
         <TimeTaken takenS={doubt && !values.startedAt ? undefined : takenS} plannedS={plannedS} />
-        {pay.fulfilment?.hasFairOutcomes && <PayRule task={task} fulfilment={pay.fulfilment} />}
+        {pay.fulfilment && <PayRule task={task} fulfilment={pay.fulfilment} />}
         <ReportPay pay={pay} isFinish />
-        <ReportTimes isFinish isFair={pay.isFair} isOpen={!assignmentOf(task)?.startedAtS} doubt={doubt} />
+        <ReportTimes isFinish isOpen={!assignmentOf(task)?.startedAtS} doubt={doubt} />
       </WriteForm>
     </TaskDialog>
   );

@@ -12,7 +12,7 @@ import { matches } from '../../lib/search';
 export interface Task {
   item: DispatchItem;
   job: Job | undefined;
-  /** Its start or finish on the to-do list, under the fulfilment rules. */
+  /** Its start or finish on the to-do list. */
   todo?: Todo;
   /** Its job, while the plant has not accepted it. */
   offered?: PlantJob;

@@ -1,7 +1,6 @@
 import { create } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
 import { OrderSchema } from '../../gen/millpool/v1/booking_pb';
-import { FulfilmentRulesSchema } from '../../gen/millpool/v1/fulfilment_terms_pb';
 import { type PurchaseRow, PurchaseSchema } from '../../gen/millpool/v1/purchase_pb';
 import { TimesSource } from '../../gen/millpool/v1/quotation_pb';
 import { type Draft, emptyDraft, machineStep } from '../../orders/form/draft';
@@ -12,8 +11,7 @@ import { repeatOf } from './repeat';
 import { newRow, type Row, withDraft } from './row';
 import { contentOf, storedRowOf } from './stored';
 
-const ALLIANCE = { materials: [], rules: undefined };
-const RULES = create(FulfilmentRulesSchema, { enabled: true, fairOutcomes: true });
+const ALLIANCE = { materials: [] };
 const row = (id: number, draft: Partial<Draft> = {}) => newRow(id, { draft: { ...emptyDraft(), ...draft } });
 const content = (...rows: Row[]) => ({ number: '', note: '', rows });
 const reread = (stored: PurchaseRow) => contentOf(create(PurchaseSchema, { rows: [stored] })).rows[0];
@@ -97,7 +95,7 @@ test('a part that a plant priced is bought again with the same work, and no rout
   const repeated = newRow(1, repeatOf(BOOKED, true));
 
   expect(repeated.measured).toBe('a');
-  expect(storedRowOf(repeated, { materials: [], rules: RULES }).order).toMatchObject({
+  expect(storedRowOf(repeated, ALLIANCE).order).toMatchObject({
     quantity: 20,
     route: [],
     details: { note: '去毛刺', contactPhone: '023', drawings: [{ sha256: 'a' }] },

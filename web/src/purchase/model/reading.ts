@@ -2,7 +2,6 @@
 
 import type { Operation, Order } from '../../gen/millpool/v1/booking_pb';
 import type { CatalogueEntry } from '../../gen/millpool/v1/catalogue_pb';
-import type { FulfilmentRules } from '../../gen/millpool/v1/fulfilment_terms_pb';
 import type { Translate } from '../../i18n';
 import { parseNumber } from '../../lib/number';
 import { OPERATION } from '../../orders/form/bindings';
@@ -14,7 +13,6 @@ import { operationsOf, type Row } from './row';
 /** What reading depends on. */
 export interface Alliance {
   materials: CatalogueEntry[];
-  rules: FulfilmentRules | undefined;
   /** The supplies that a purchase starts with. */
   offered?: Draft['supplies'];
 }
@@ -62,8 +60,8 @@ function withoutSize(order: Order): Order {
 }
 
 /** `asTyped` leaves out a size and times that are incomplete. */
-export function readRow(row: Row, { materials, rules }: Alliance, t: Translate): RowReading {
-  const draft = withDefaults({ ...row.draft, note: noteOf(row), steps: stepsOf(row) }, rules);
+export function readRow(row: Row, { materials }: Alliance, t: Translate): RowReading {
+  const draft = withDefaults({ ...row.draft, note: noteOf(row), steps: stepsOf(row) });
   const reading = readDraft(draft, materials, t);
   const compared = readQuantities(row.compared, t);
   const errors = { ...reading.errors, ...compared.errors };

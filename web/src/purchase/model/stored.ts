@@ -53,7 +53,7 @@ function typedRowOf({ id, form, quantities }: PurchaseRow, order: Order): Row | 
 
     const typed = newRow(id, row);
     // Throws if the form is damaged.
-    readRow(typed, { materials: [], rules: undefined }, translators.en);
+    readRow(typed, { materials: [] }, translators.en);
     return typed;
   } catch {
     return undefined;

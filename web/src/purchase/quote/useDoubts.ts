@@ -1,5 +1,4 @@
 import { useRef, useState } from 'react';
-import { useFulfilmentRules } from '../../api/policy';
 import type { Note, Order } from '../../gen/millpool/v1/booking_pb';
 import { useT } from '../../i18n';
 import { useServerText } from '../../i18n/server';
@@ -16,7 +15,7 @@ export interface Doubts {
 
 /** Asks about a missing drawing and a repeated order number, once for each number. */
 export function useDoubts(order: Order): Doubts {
-  const [t, server, rules] = [useT(), useServerText(), useFulfilmentRules()];
+  const [t, server] = [useT(), useServerText()];
   const [asked, setAsked] = useState<{ reference: string; notes: Note[] }>();
   const [isChecking, setChecking] = useState(false);
   const cleared = useRef<string>(undefined);
@@ -31,7 +30,7 @@ export function useDoubts(order: Order): Doubts {
   }
 
   async function check(): Promise<boolean> {
-    if (!rules || cleared.current === reference) return true;
+    if (cleared.current === reference) return true;
     setChecking(true);
     // The page's quote leaves the number out. If this one fails, the booking fails too and says why.
     const quote = reference ? await bookingService.quote({ order }).catch(() => undefined) : undefined;

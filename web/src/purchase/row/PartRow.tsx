@@ -44,7 +44,7 @@ export const PartRow = memo(function PartRow({ row, position, prices, booked }: 
   const isSent = editor.isSent(row);
   const { isExpanded, isChanging, toggle, setChanging, onFocus, onBlur } = useDisclosure(stored, isSent);
 
-  const draft = withDefaults(row.draft, editor.alliance.rules);
+  const draft = withDefaults(row.draft);
   const reading = readRow(row, editor.alliance, t);
   const { missing, errors, order } = reading;
   const quote = useQuote(isSent ? undefined : order);

@@ -14,7 +14,7 @@ test('a line without minutes becomes a row without a route, with its quantity an
   );
   expect(linesOf(rows, [], []).map(isPricedByPlant)).toEqual([true, false]);
 
-  const { order } = storedRowOf(newRow(1, seedOf(rows[0]!.order!)), { materials: [], rules: undefined });
+  const { order } = storedRowOf(newRow(1, seedOf(rows[0]!.order!)), { materials: [] });
   expect(order).toMatchObject({ ...known, route: [] });
 });
 
