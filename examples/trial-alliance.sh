@@ -13,7 +13,6 @@ quietly() {
     output=$("$@" 2>&1) || { echo "$output" >&2; exit 1; }
 }
 
-quietly millpool policy preset recommended
 quietly millpool members put acme --name "Acme Precision"
 quietly millpool plants put hall --member acme --name "Hall 1" --time-zone Asia/Shanghai --east 0 --north 0 --grid-region CN-CQ
 quietly millpool company site hall --member acme --address "1 Factory Road" --contact Planning --phone 023-5550100 --review all

@@ -97,7 +97,7 @@ test('sign-in returns to the requested page, and to no other site', async ({ pag
   await signIn(page, 'BUYER@yubei.example', PASSWORD);
   await expect(heading(page, 'Page not found')).toBeVisible();
   await page.goto(`${cluster.url}/sign-in?next=//elsewhere.invalid`);
-  await expect(page).toHaveURL(`${cluster.url}/purchases/new`);
+  await expect(page).toHaveURL(`${cluster.url}/todo`);
   await page.getByTitle('Your account').click();
   await page.getByRole('button', { name: 'Sign out' }).click();
   await expect(heading(page, 'Sign in')).toBeVisible();
@@ -146,7 +146,7 @@ test('an invitation works once, and the password can be changed', async ({ page 
   await page.goto(`${cluster.url}/invitation#${invitation}`);
   await expect(page.getByLabel('Your login')).toHaveValue(person.login);
   await choosePassword(page, 'first password');
-  await expect(heading(page, 'New purchase')).toBeVisible();
+  await expect(heading(page, 'To do')).toBeVisible();
 
   await page.getByTitle('Your account').click();
   await page.getByText('People and tokens').click();
@@ -167,7 +167,7 @@ test('an invitation works once, and the password can be changed', async ({ page 
 
 test('what was typed survives an ended session and a reload', async ({ page }) => {
   const login = await addBuyer('ended');
-  await openAs(page, cluster, login);
+  await openAs(page, cluster, login, '/purchases/new');
   await page.getByLabel('Quantity').fill('37');
   await update(login, PersonAction.SIGN_OUT);
   await page.getByRole('link', { name: 'Billing' }).dispatchEvent('click');

@@ -7,10 +7,10 @@ import { gunzipSync } from 'node:zlib';
 import type { Page } from '@playwright/test';
 import { AdminService, Role } from '../src/gen/millpool/v1/admin_pb';
 import { BillingService } from '../src/gen/millpool/v1/billing_pb';
-import { ShopFloorService } from '../src/gen/millpool/v1/shopfloor_pb';
-import { choose, describePart } from './support/buyer';
+import { bookWithoutDrawing, choose, describePart } from './support/buyer';
 import { BIN, Cluster, midMonthClock } from './support/cluster';
-import { addPerson, book, id, inDays, openAs, order, seedAlliance, tokenOf } from './support/seed';
+import { amount } from './support/jobs';
+import { addPerson, book, id, inDays, openAs, order, report, seedAlliance, tokenOf } from './support/seed';
 import { button, chooseCsv, confirm, showEntries } from './support/shop';
 import { expect, switchLanguage, test } from './support/test';
 
@@ -60,7 +60,7 @@ test('the operator’s rules bind a quote and a cancellation', async ({ page }) 
   await button(page, 'Save policy').click();
   await expect(page.getByText('Saved.', { exact: true })).toBeVisible();
 
-  await openAs(page, cluster, 'buyer@nanan.example');
+  await openAs(page, cluster, 'buyer@nanan.example', '/purchases/new');
   await describePart(page);
   await page.locator('summary', { hasText: 'Terms' }).click();
   await expect(page.getByRole('list', { name: 'Terms' })).toContainText('Prices include 13%');
@@ -70,13 +70,14 @@ test('the operator’s rules bind a quote and a cancellation', async ({ page }) 
   const policy = (await admin.getPolicy({})).policy!;
   policy.commercial!.terms!.cancellationFeeBp = 2000;
   await admin.putPolicy({ requestId: id(), policy, expectedRevision: policy.revision });
-  await page.getByRole('button', { name: 'Book for' }).click();
+  await bookWithoutDrawing(page);
   await expect(dialog).toContainText(/Cancellation fee: 20%.*nothing was booked/);
   await expect(dialog.getByRole('alert')).toBeInViewport();
   await page.getByRole('button', { name: 'Book for' }).click();
 
   await button(page, 'Cancel order').click();
-  const [fee] = /¥\d+\.\d\d/.exec(await dialog.getByText('Cancelling now costs').innerText())!;
+  await expect(amount(page)).toContainText('Cancelling now costs');
+  const [fee] = /¥\d+\.\d\d/.exec(await amount(page).innerText())!;
   await confirm(page, 'Cancel order');
   await page.getByText('Itemised bill').click();
   await expect(row(page, 'Cancellation fee')).toContainText(fee);
@@ -89,13 +90,9 @@ test('a member corrects its times and sees its income', async ({ page }) => {
   const route = ['five-axis', 'lathe', 'grinder'].map((className) => ({ ...order().route![0], className }));
   const booking = await book(cluster, await tokenOf(cluster, BUYER), { reference: REFERENCE, route, dueS: inDays(45) });
   bookingId = booking.id;
-  const floor = cluster.client(ShopFloorService);
-  for (const { machineId, operation } of booking.assignments) {
-    for (const event of ['started', 'finished'] as const) {
-      const report = { case: event, value: { bookingId, operation, piecesGood: 20 } };
-      await floor.reportWork({ requestId: id(), machineId, report });
-    }
-  }
+  // Without a start, the planned time is paid.
+  for (const { machineId, operation } of booking.assignments)
+    await report(cluster, machineId, { case: 'finished', value: { bookingId, operation, piecesGood: 20 } });
 
   await openAs(page, cluster, MEMBER, '/billing');
   await showEntries(page);
@@ -215,10 +212,10 @@ test('a buyer prints, downloads and verifies the closed statement', async ({ pag
 });
 
 test('an amendment that frees booked time is charged the fee in its preview', async ({ page }) => {
-  await openAs(page, cluster, 'buyer@nanan.example');
+  await openAs(page, cluster, 'buyer@nanan.example', '/purchases/new');
   await describePart(page);
   await choose(page);
-  await page.getByRole('button', { name: 'Book for' }).click();
+  await bookWithoutDrawing(page);
   await button(page, 'Amend').click();
   await page.getByLabel('Quantity').fill('2');
   await button(page, 'Preview change').click();
@@ -229,7 +226,6 @@ test('an amendment that frees booked time is charged the fee in its preview', as
 });
 
 test('a mistyped credit is questioned, and a ruling is taken back', async ({ page }) => {
-  millpool('policy', 'preset', 'recommended', '--endpoints', cluster.nodes[0].address);
   await openAs(page, cluster, OPERATOR, '/billing?tab=disputes');
   const takeBack = async () => {
     await button(page, 'Take back').click();
@@ -260,7 +256,6 @@ test('a mistyped credit is questioned, and a ruling is taken back', async ({ pag
 });
 
 test('a mistyped rate is questioned in the form and in a table', async ({ page }) => {
-  millpool('policy', 'preset', 'recommended', '--endpoints', cluster.nodes[0].address);
   await openAs(page, cluster, MEMBER, '/machines');
   await button(row(page, 'MILL 1'), 'Edit').click();
   await page.getByLabel('Rate (¥/h)', { exact: true }).fill('1.2');

@@ -37,15 +37,13 @@ function removeWhatIos15Lacks() {
 
 test('the quote form and every role’s pages work without newer built-ins', async ({ page }) => {
   await page.addInitScript(removeWhatIos15Lacks);
-  await openAs(page, cluster, 'buyer@yubei.example');
+  await openAs(page, cluster, 'buyer@yubei.example', '/purchases/new');
   await describePart(page);
   await expect(page.getByRole('article', { name: 'Cheapest' })).toBeVisible();
   for (const login of ['buyer@yubei.example', 'planner@jialing.example', 'operator@alliance.example']) {
     await openAs(page, cluster, login);
     const links = page.getByRole('navigation', { name: 'Main' }).getByRole('link');
     await expect(links.first()).toBeVisible();
-    // The warning about backups adds a tab in front of the others when it has loaded.
-    if (login.startsWith('operator')) await expect(links.first()).toContainText('To do');
     for (const link of await links.all()) {
       await link.click();
       await expect(link).toHaveAttribute('aria-current', 'page');

@@ -1,17 +1,30 @@
 import { readFileSync } from 'node:fs';
-import type { MessageInitShape } from '@bufbuild/protobuf';
 import type { Page } from '@playwright/test';
 import { Role } from '../src/gen/millpool/v1/admin_pb';
 import { type Booking, BookingService, BookingStatus, PauseRule } from '../src/gen/millpool/v1/booking_pb';
 import { Duty, PeopleService } from '../src/gen/millpool/v1/people_pb';
 import { PurchaseService } from '../src/gen/millpool/v1/purchase_pb';
 import { RemoteService, RemoteVerb } from '../src/gen/millpool/v1/remote_pb';
-import { type ReportWorkRequestSchema, ShopFloorService } from '../src/gen/millpool/v1/shopfloor_pb';
-import { choose, describePart, signIn, unfold } from './support/buyer';
+import { fillContact } from './support/basket';
+import { bookWithoutDrawing, choose, describePart, signIn, unfold } from './support/buyer';
 import { Cluster } from './support/cluster';
 import { file, orderSheet } from './support/files';
+import { region, trackedOrder } from './support/jobs';
 import { saved, startPurchase } from './support/purchase';
-import { addPerson, addPlant, book, id, inDays, openAs, order, PASSWORD, seedAlliance, tokenOf } from './support/seed';
+import {
+  addPerson,
+  addPlant,
+  book,
+  id,
+  inDays,
+  openAs,
+  order,
+  PASSWORD,
+  type Report,
+  report,
+  seedAlliance,
+  tokenOf,
+} from './support/seed';
 import { expect, test } from './support/test';
 
 let cluster: Cluster;
@@ -38,10 +51,8 @@ async function routeOnOwnMachine(className: string) {
   return [{ className, setupS: 1200, runSPerPiece: 360, pause: PauseRule.BETWEEN_PIECES }];
 }
 
-function report(booking: Booking, report: MessageInitShape<typeof ReportWorkRequestSchema>['report']) {
-  return cluster
-    .client(ShopFloorService)
-    .reportWork({ requestId: id(), machineId: booking.assignments[0].machineId, report });
+function reportOn(booking: Booking, what: Report) {
+  return report(cluster, booking.assignments[0].machineId, what);
 }
 
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
@@ -52,6 +63,7 @@ test('a first booking with a drawing takes three screens, and a double click boo
   const [drawing, markup] = [file('支架 <img src=x>.pdf', '%PDF-1.4 bracket'), '<b>支架</b> PO-2701'];
   await page.goto(`${cluster.url}/sign-in`);
   await signIn(page, buyer.login, PASSWORD);
+  await page.getByRole('link', { name: 'New purchase' }).click();
 
   // Screen 1: the quote.
   await expect(page.getByText('Your price and date appear here')).toBeVisible();
@@ -78,7 +90,7 @@ test('a first booking with a drawing takes three screens, and a double click boo
   await expect(page.getByRole('heading', { level: 1 })).toHaveText(`${markup} · 支架 <img src=x>`);
   await expect(page.getByRole('region', { name: 'Summary' })).toContainText(price);
   const download = page.waitForEvent('download');
-  await page.getByRole('link', { name: drawing.name }).click();
+  await region(page, 'Drawing revisions').getByRole('link', { name: drawing.name }).click();
   expect(readFileSync(await (await download).path())).toEqual(drawing.buffer);
   expect(await buyer.bookings()).toMatchObject([
     { order: { quantity: 60, massG: 810n, route: [{ runSPerPiece: 450, waitS: 86_400 }] } },
@@ -110,6 +122,7 @@ test('CAD files and archives are attached, and download unchanged', async ({ pag
     await choose(page);
     // Only a Heidenhain program is also read for its time.
     await expect(page.getByRole('group', { name: 'NC programs' })).toHaveCount(endings === 'h' ? 1 : 0);
+    await fillContact(page);
     await page.getByRole('button', { name: 'Book for' }).click();
     for (const { name, buffer } of files) {
       const response = await page.request.get(
@@ -122,7 +135,7 @@ test('CAD files and archives are attached, and download unchanged', async ({ pag
 });
 
 test('errors appear at their field, and a refusal says what would help', async ({ page }) => {
-  await openAs(page, cluster, 'buyer@yubei.example');
+  await openAs(page, cluster, 'buyer@yubei.example', '/purchases/new');
   await page.getByLabel('Material', { exact: true }).fill('铝合');
   await expect(page.locator('.ant-select-item-option', { hasText: '1060' })).toBeVisible();
   await page.keyboard.press('Escape');
@@ -147,7 +160,7 @@ test('errors appear at their field, and a refusal says what would help', async (
 
 test('an option that another buyer took is replaced, not booked', async ({ page }) => {
   const [buyer, route] = [await newBuyer(), await routeOnOwnMachine('wire-edm')];
-  await openAs(page, cluster, buyer.login);
+  await openAs(page, cluster, buyer.login, '/purchases/new');
   await describePart(page);
   await page.getByLabel('Machine class').fill('线切割');
   await expect(page.locator('.ant-select-item-option-active', { hasText: 'Wire EDM' })).toBeVisible();
@@ -157,10 +170,11 @@ test('an option that another buyer took is replaced, not booked', async ({ page 
   await expect(page.getByRole('dialog')).toBeVisible();
   const rival = { ...route[0], runSPerPiece: 3600 };
   await book(cluster, await tokenOf(cluster, 'buyer@nanan.example'), {
+    ...trackedOrder(),
     route: [rival],
     dueS: inDays(0),
   });
-  await page.getByRole('button', { name: 'Book for' }).click();
+  await bookWithoutDrawing(page);
   await expect(page.getByText('That option is no longer available')).toBeVisible();
   expect(await buyer.bookings()).toEqual([]);
   await page.getByRole('button', { name: 'Book for' }).click();
@@ -169,11 +183,11 @@ test('an option that another buyer took is replaced, not booked', async ({ page 
 
 test('a booking whose response was lost is not repeated after a reload', async ({ page }) => {
   const buyer = await newBuyer();
-  await openAs(page, cluster, buyer.login);
+  await openAs(page, cluster, buyer.login, '/purchases/new');
   await describePart(page);
   await choose(page);
   await page.route('**/Book', (route) => void route.fetch(), { times: 1 });
-  await page.getByRole('button', { name: 'Book for' }).click();
+  await bookWithoutDrawing(page);
   await expect.poll(buyer.bookings).toHaveLength(1);
   await page.reload();
   await expect(page.locator('.purchase-row').getByRole('heading').getByRole('link')).toBeVisible();
@@ -183,10 +197,10 @@ test('a booking whose response was lost is not repeated after a reload', async (
 
 test('a hold is confirmed, amended and cancelled', async ({ page }) => {
   const buyer = await newBuyer();
-  await openAs(page, cluster, buyer.login);
+  await openAs(page, cluster, buyer.login, '/purchases/new');
   await describePart(page);
   await choose(page);
-  await button(page, 'Hold').click();
+  await bookWithoutDrawing(page, 'Hold');
   await expect(page.getByRole('timer')).toHaveText(/^00:59:/);
   await button(page, 'Confirm order').click();
   await expect(status(page)).toHaveText('Confirmed');
@@ -197,7 +211,7 @@ test('a hold is confirmed, amended and cancelled', async ({ page }) => {
   await expect(page.getByRole('row', { name: 'Quantity 20 30' })).toBeVisible();
   expect(await buyer.bookings()).toMatchObject([{ order: { quantity: 20 } }]);
   await button(page, 'Confirm change').click();
-  await expect(page.getByText('30 pcs', { exact: true })).toBeVisible();
+  await expect(page.getByRole('definition').getByText('30 pcs', { exact: true })).toBeVisible();
 
   await button(page, 'Cancel order').click();
   await page.getByRole('dialog').getByRole('button', { name: 'Cancel order' }).click();
@@ -214,7 +228,7 @@ test('a breakdown raises the at-risk alert, and the list can be searched and exp
   });
   await openAs(page, cluster, buyer.login, '/purchases');
   await expect(page.getByRole('row', { name: 'PO-2702' })).toContainText('Confirmed');
-  await report(booking, { case: 'down', value: { reason: '主轴故障', expectedUntilS: inDays(10) } });
+  await reportOn(booking, { case: 'down', value: { reason: '主轴故障', expectedUntilS: inDays(10) } });
   await expect(page.getByRole('row', { name: 'PO-2702' })).toContainText(/\d+ days late/);
   await page.getByLabel('Number, part').fill('ｐｏ-2688');
   await expect(page.getByRole('rowheader')).toHaveText(['电机端盖 PO-2688']);
@@ -231,7 +245,7 @@ test('a breakdown raises the at-risk alert, and the list can be searched and exp
   await addPerson(cluster, 'auditor@alliance.example', Role.AUDITOR);
   await openAs(page, cluster, 'auditor@alliance.example', `/orders/${booking.id}`);
   await expect(status(page)).toHaveText(['Confirmed', /\d+ days late/]);
-  await expect(page.locator('.page').getByRole('button')).toHaveCount(0);
+  await expect(page.locator('.page').getByRole('button')).toHaveText([/^Show all \d+ events$/]);
   await openAs(page, cluster, 'buyer@nanan.example', `/orders/${booking.id}`);
   await expect(page.locator('.ant-alert-error')).toBeVisible();
   await expect(page.getByText('PO-2702')).toBeHidden();
@@ -246,10 +260,10 @@ test('progress is live, and a short delivery is remade or accepted', async ({ pa
     const booking = await book(cluster, buyer.token, { route });
     const bookingId = booking.id;
     await openAs(page, cluster, buyer.login, `/orders/${bookingId}`);
-    await report(booking, { case: 'started', value: { bookingId } });
-    await report(booking, { case: 'progress', value: { bookingId, piecesGood: 8 } });
+    await reportOn(booking, { case: 'started', value: { bookingId } });
+    await reportOn(booking, { case: 'progress', value: { bookingId, piecesGood: 8 } });
     await expect(page.getByText('8 of 20 good')).toBeVisible();
-    await report(booking, { case: 'finished', value: { bookingId, piecesGood: 17, piecesScrapped: 3 } });
+    await reportOn(booking, { case: 'finished', value: { bookingId, piecesGood: 17, piecesScrapped: 3 } });
     await expect(page.getByText('A remake would be done by')).toBeVisible();
     await button(page, choice).click();
     await expect(page.getByText('Only 17 of 20')).toBeHidden();
@@ -259,7 +273,7 @@ test('progress is live, and a short delivery is remade or accepted', async ({ pa
 
 test('a spreadsheet is checked, quoted and booked once', async ({ page }) => {
   const buyer = await newBuyer();
-  await openAs(page, cluster, buyer.login);
+  await openAs(page, cluster, buyer.login, '/purchases/new');
   await page.getByLabel('Drop drawings').setInputFiles(orderSheet('很多'));
   await expect(page.getByRole('cell', { name: 'row 2 · column B' })).toBeVisible();
   const input = page.getByLabel('Drop tables');
@@ -278,7 +292,7 @@ test('a spreadsheet is checked, quoted and booked once', async ({ page }) => {
 });
 
 test('the offline banner comes and goes, and the quote catches up', async ({ page, context }) => {
-  await openAs(page, cluster, 'buyer@yubei.example');
+  await openAs(page, cluster, 'buyer@yubei.example', '/purchases/new');
   await unfold(page, 'Blank');
   await expect(page.getByLabel('Time per piece')).toBeVisible();
   await context.setOffline(true);
@@ -293,7 +307,7 @@ test('a remote session records each command once, and each side has its own comm
   const buyer = await newBuyer();
   const booking = await book(cluster, buyer.token, { route: await routeOnOwnMachine('turn-mill') });
   await addPerson(cluster, 'planner@turn-mill.example', Role.MEMBER, 'turn-mill');
-  await report(booking, { case: 'started', value: { bookingId: booking.id } });
+  await reportOn(booking, { case: 'started', value: { bookingId: booking.id } });
   await openAs(page, cluster, buyer.login, `/orders/${booking.id}`);
   await expect(button(page, 'Operate remotely')).toBeVisible();
   await expect(page.getByRole('navigation')).not.toContainText('Remote');

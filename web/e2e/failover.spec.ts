@@ -1,6 +1,6 @@
 import { BookingService } from '../src/gen/millpool/v1/booking_pb';
 import { ShopFloorService } from '../src/gen/millpool/v1/shopfloor_pb';
-import { choose, describePart } from './support/buyer';
+import { bookWithoutDrawing, choose, describePart } from './support/buyer';
 import { Cluster } from './support/cluster';
 import { id, openAs, seedAlliance } from './support/seed';
 import { expect, test } from './support/test';
@@ -14,7 +14,7 @@ test.afterAll(() => cluster.stop());
 
 test('killing the leader during a booking books once, and live progress resumes @main', async ({ page }) => {
   const follower = ((await cluster.leader()) + 1) % 3;
-  await openAs(page, cluster, 'buyer@yubei.example', '/', follower);
+  await openAs(page, cluster, 'buyer@yubei.example', '/purchases/new', follower);
   await describePart(page);
   await choose(page);
 
@@ -31,13 +31,12 @@ test('killing the leader during a booking books once, and live progress resumes 
     },
     { times: 1 },
   );
-  const button = page.getByRole('button', { name: 'Book for' });
-  await button.click();
+  await bookWithoutDrawing(page);
   // On a slow machine the election can outlast the automatic retries; the user then clicks again.
   const unconfirmed = page.getByText('it will not be booked twice');
   await expect(page.getByText('Your order is booked').or(unconfirmed)).toBeVisible();
-  if (await unconfirmed.isVisible()) await button.click();
-  await expect(page.getByText('Confirmed', { exact: true })).toBeVisible();
+  if (await unconfirmed.isVisible()) await page.getByRole('button', { name: 'Book for' }).click();
+  await expect(page.locator('.page-head .status-pill')).toHaveText('Confirmed');
 
   const { bookings } = await cluster.client(BookingService, cluster.operatorToken, other).listBookings({});
   expect(bookings).toHaveLength(1);
@@ -52,7 +51,8 @@ test('killing the leader during a booking books once, and live progress resumes 
   await cluster.kill(follower);
   await expect(page.getByText('Connection lost')).toBeVisible();
   const report = { case: 'started', value: { bookingId } } as const;
-  const request = { requestId: id(), machineId: assignments[0].machineId, report };
+  // The material is not due yet, so the start needs confirmation.
+  const request = { requestId: id(), machineId: assignments[0].machineId, report, confirmed: true };
   await expect(() => cluster.client(ShopFloorService, cluster.operatorToken, other).reportWork(request)).toPass();
   cluster.startNode(follower);
   await expect(line).toContainText('In production');

@@ -1,8 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import type { Request } from '@playwright/test';
-import { FulfilmentService } from '../src/gen/millpool/v1/fulfilment_pb';
 import { Cluster } from './support/cluster';
-import { id, openAs, seedAlliance } from './support/seed';
+import { openAs, seedAlliance } from './support/seed';
 import { expect, test } from './support/test';
 
 const TARGET_BYTES = 400_000;
@@ -21,7 +20,6 @@ test('transfer of the buyer’s first page, with an empty cache', async ({ page 
   const cluster = await Cluster.start();
   try {
     await seedAlliance(cluster);
-    await cluster.client(FulfilmentService).applyPreset({ requestId: id(), name: 'recommended' });
     const sizes: Promise<number>[] = [];
     page.on('requestfinished', (request) => {
       sizes.push(sizeOf(request));

@@ -17,7 +17,7 @@ const file = (name: string, text: string) => ({ name, mimeType: 'text/plain', bu
 
 test('a model and a program fill in the order, and the plant sees the model', async ({ page, request }) => {
   const [main, subprogram] = sample('mill.nc').split('O2001');
-  await openAs(page, cluster, 'buyer@yubei.example');
+  await openAs(page, cluster, 'buyer@yubei.example', '/purchases/new');
   const drop = page.getByLabel('Drop drawings');
   await drop.setInputFiles([file('套筒.step', sample('tube.step')), file('O1001', main)]);
   await expect(page.getByLabel('Diameter')).toHaveValue('44');
@@ -61,7 +61,7 @@ test('a model and a program fill in the order, and the plant sees the model', as
 });
 
 test('the buyer settles a doubtful unit and control', async ({ page }) => {
-  await openAs(page, cluster, 'buyer@yubei.example');
+  await openAs(page, cluster, 'buyer@yubei.example', '/purchases/new');
   await page
     .getByLabel('Drop drawings')
     .setInputFiles([

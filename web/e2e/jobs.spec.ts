@@ -1,4 +1,4 @@
-/** Jobs under the recommended rules. Each test has its own alliance. */
+/** Jobs. Each test has its own alliance. */
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -293,15 +293,10 @@ test('the operator sets the rules, and a plant its review rule and webhook', asy
   const rules = async () => (await cluster.client(AdminService).getPolicy({})).policy!.fulfilment;
   const login = await addShop(cluster, 'jialing', '嘉陵精密', 'mill');
 
-  const policy = (await cluster.client(AdminService).getPolicy({})).policy!;
-  policy.fulfilment!.enabled = false;
-  await cluster.client(AdminService).putPolicy({ requestId: id(), policy, expectedRevision: policy.revision });
-  expect((await rules())?.enabled).toBeFalsy();
-
   await openAs(page, cluster, OPERATOR, '/settings?tab=policy');
   await page.getByText('Advanced settings').click();
-  await button(page, 'Use the recommended rules').click();
-  await confirm(page, 'Use the recommended rules');
+  await button(page, 'Restore the recommended settings').click();
+  await confirm(page, 'Restore the recommended settings');
   await page.getByLabel('Time to review a job').fill('2');
   await page.getByLabel('Allowed webhook hosts').fill(`${origin}/`);
   await button(page, 'Save policy').click();

@@ -42,11 +42,9 @@ test('each role sees what was learned from finished work', async ({ page }) => {
   await page.getByLabel('Plan with learned times').uncheck();
   await expect(page.getByLabel('Overtime limit')).toHaveValue('500');
   await page.getByLabel('Overtime limit').fill('0');
-  await page.getByLabel('Adaptive reserves').uncheck();
   await button(page, 'Save policy').click();
   await expect(page.getByText('Saved.')).toBeVisible();
   const { policy } = await cluster.client(AdminService).getPolicy({});
   expect(policy!.fulfilment).toMatchObject({ serviceLevelBp: 9000, learnTimes: false, ownWorkBreaksSetup: true });
-  expect(policy!.fulfilment!.adaptiveReserves).toBeFalsy();
   expect(policy!.fulfilment!.overtimeLimitFen).toBeFalsy();
 });

@@ -1,11 +1,10 @@
-/** Jobs that go wrong, under the rules for fair outcomes, on a phone. */
+/** Jobs that go wrong, on a phone. */
 
-import { AdminService } from '../src/gen/millpool/v1/admin_pb';
 import { AccountKind, BillingService } from '../src/gen/millpool/v1/billing_pb';
 import { Action, Cargo } from '../src/gen/millpool/v1/fulfilment_pb';
 import { Cluster, midMonthClock } from './support/cluster';
 import { act, amount, BUYER, chooseMore, insist, OPERATOR, region, seedRules, todo } from './support/jobs';
-import { id, openAs } from './support/seed';
+import { openAs } from './support/seed';
 import { button, confirm } from './support/shop';
 import { bookShafts, MILLER, TURNER } from './support/steps';
 import { expect, test } from './support/test';
@@ -132,25 +131,11 @@ test('a remake shows its cost, keeps the order’s promise and can be dropped al
   expect((await stored()).lots[0]).toMatchObject({ piecesThere: 18, piecesRejected: 2 });
 });
 
-test('an open booking is carried over, its job is stopped, and cancelling costs what was shown', async ({ page }) => {
-  const admin = cluster.client(AdminService);
-  const policy = (await admin.getPolicy({})).policy!;
-  policy.fulfilment!.fairOutcomes = false;
-  await admin.putPolicy({ requestId: id(), policy, expectedRevision: policy.revision });
-  const { bookingId, buyer, stored, perform, work } = await bookShafts(cluster);
+test('a running job is stopped, and cancelling costs what was shown', async ({ page }) => {
+  const { bookingId, buyer, perform, work } = await bookShafts(cluster);
   const dialog = page.getByRole('dialog');
   await perform(buyer, Action.SEND);
   await work(0, 'started');
-  await openAs(page, cluster, TURNER);
-  await expect(button(page, 'Finish')).toBeVisible();
-  await expect(button(page, 'More actions')).toHaveCount(0);
-
-  await openAs(page, cluster, OPERATOR, '/todo');
-  await button(page, 'Review').click();
-  await expect(dialog).toContainText('carries open bookings over');
-  await confirm(page, 'Turn on');
-  await expect(button(page, 'Review')).toHaveCount(0);
-  expect((await stored()).hasFairOutcomes).toBe(true);
 
   await openAs(page, cluster, TURNER);
   await chooseMore(page, await todo(page, 'Finish operation 1'), 'Stop the job');

@@ -388,7 +388,7 @@ test('an auditor sees everything and can change nothing', async ({ page }) => {
     await expect(page.getByRole('main')).toContainText(text);
     await expect(page.getByRole('button', { name: writes }), path).toHaveCount(0);
   }
-  await expect(page.locator('main input:not([readonly])')).toHaveCount(0);
+  await expect(page.locator('main input:not([readonly], [disabled])')).toHaveCount(0);
 });
 
 test('companies are renamed, and markup in names stays text', async ({ page }) => {

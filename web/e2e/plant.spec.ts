@@ -6,7 +6,7 @@ import { RemoteService } from '../src/gen/millpool/v1/remote_pb';
 import { startFaultyAgent } from './support/agent';
 import { drag, pointAt } from './support/board';
 import { photo } from './support/files';
-import { region } from './support/jobs';
+import { insist, region } from './support/jobs';
 import { drawingPdf } from './support/pdf';
 import { fillSite } from './support/profile';
 import { id, inDays, upload } from './support/seed';
@@ -301,7 +301,7 @@ test('a job is started, scrapped, interrupted and finished on a phone', async ({
   const booking = await shop.book({ reference: 'PO-支架' });
   await page.setViewportSize(PHONE);
   await shop.open(page);
-  const task = page.getByRole('listitem').filter({ hasText: 'PO-支架' });
+  const task = region(page, 'MILL 1').getByRole('listitem').filter({ hasText: 'PO-支架' });
   await expect(task).toContainText('渝北机器人');
   expect((await button(task, 'Start').boundingBox())!.height).toBeGreaterThanOrEqual(48);
   await button(task, 'Start').click();
@@ -333,8 +333,9 @@ test('a job is started, scrapped, interrupted and finished on a phone', async ({
   await button(task, 'Finish').click();
   await button(dialog, 'Scrapped pieces: one more').click();
   await expect(dialog.getByText('Only 19 of 20 pieces are good.')).toBeVisible();
+  await insist(dialog);
   await confirm(page, 'Finish 1 short');
-  await expect(page.getByText('No work at the moment')).toBeVisible();
+  await expect(region(page, 'Your turn').getByRole('listitem')).toHaveText([/Send finished parts.*19 pcs/]);
   const finished = await shop.booking(booking.id);
   expect(finished.status).toBe(BookingStatus.COMPLETED);
   expect(finished.assignments[0].piecesGood).toBe(19);
@@ -366,6 +367,7 @@ test('the dispatch list follows changes, and shows overtaken work, outside steps
   await page.getByRole('link', { name: 'Export to Excel' }).click();
   expect((await download).suggestedFilename()).toMatch(/\.xlsx$/);
   await button(task, 'Finish').click();
+  await insist(page.getByRole('dialog'));
   await confirm(page, 'Finish now');
   await expect(task).toHaveCount(0);
 
@@ -415,7 +417,10 @@ test('the job sheet renders a PDF and an image, and prints on A4', async ({ page
   expect((await characterMap).ok()).toBe(true);
   await expect(page.getByRole('img', { name: '照片.png' })).toHaveJSProperty('naturalWidth', 280);
   const download = page.waitForEvent('download');
-  await page.getByRole('link', { name: /法兰盘\.step/ }).click();
+  await page
+    .getByRole('article')
+    .getByRole('link', { name: /法兰盘\.step/ })
+    .click();
   expect((await download).suggestedFilename()).toBe('法兰盘.step');
 
   const printed = await page.pdf({ preferCSSPageSize: true, path: test.info().outputPath('job.pdf') });
@@ -507,7 +512,7 @@ test('markup in names stays text', async ({ page }) => {
     ['Reports', page.getByRole('table', { name: 'Figures' })],
     ['Work', page.locator('.work-task')],
   ] as const) {
-    await page.locator('nav, .work-queue').getByRole('link', { name: link, exact: true }).click();
+    await page.locator('nav, .work-queue').getByRole('link', { name: link }).click();
     await expect(holder).toContainText(markup);
     await expect(page.locator('#markup')).toHaveCount(0);
   }

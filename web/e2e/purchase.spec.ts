@@ -6,7 +6,7 @@ import { BookingService } from '../src/gen/millpool/v1/booking_pb';
 import { PurchaseService } from '../src/gen/millpool/v1/purchase_pb';
 import { answerEnquiry } from './support/answering';
 import { listPrices, make, seedMill } from './support/basket';
-import { choose, describePart, unfold } from './support/buyer';
+import { bookWithoutDrawing, choose, describePart, unfold } from './support/buyer';
 import { midMonthClock } from './support/cluster';
 import { file, pdf } from './support/files';
 import { act, BUYER, CONTACT, OPERATOR, PLANNER, region, todo, trackedOrder } from './support/jobs';
@@ -227,7 +227,7 @@ test('a chosen card keeps its price and date, and another row is held alone', as
   await describePart(second, { quantity: '5' });
   await choose(second);
   await button(second, 'Book or hold it alone').click();
-  await button(page, 'Hold').click();
+  await bookWithoutDrawing(page, 'Hold');
   await expect(page.getByRole('timer')).toBeVisible();
   await page.goBack();
   await expect(second).toContainText('On hold');

@@ -66,7 +66,7 @@ test('a member also buys, is suspended after a preview, and keeps its statement'
   await confirm(page, 'Let it buy too');
   await openAs(page, cluster, OWNER);
   await page.getByRole('link', { name: 'Buy', exact: true }).click();
-  await expect(page.getByRole('heading', { name: 'New purchase' })).toBeVisible();
+  await expect(page.getByRole('link', { name: 'New purchase' })).toBeVisible();
   await page.getByRole('navigation').getByRole('link', { name: 'Purchases' }).click();
   await expect(page.getByText('No purchases yet')).toBeVisible();
 

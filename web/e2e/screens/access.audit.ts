@@ -52,7 +52,7 @@ test('setup and the public pages', async ({ page, start }) => {
   await visit(page, `/invitation#${invitation}`);
   await audit(page, 'invitation', 'src /invitation', page.getByLabel('Your login'));
   await choosePassword(page, 'first password');
-  await expect(page).toHaveURL(/\/(todo|purchases\/new)$/);
+  await expect(page).toHaveURL(/\/todo$/);
   await page.getByTitle('Your account').click();
   await page.getByLabel('Current password').fill('first password');
   await choosePassword(page, PASSWORD);

@@ -2,7 +2,6 @@ import { create } from '@bufbuild/protobuf';
 import { AccountingService } from '../../src/gen/millpool/v1/accounting_pb';
 import { AdminService, Role } from '../../src/gen/millpool/v1/admin_pb';
 import { AccountKind, BillingService, PaymentDirection } from '../../src/gen/millpool/v1/billing_pb';
-import { FulfilmentService } from '../../src/gen/millpool/v1/fulfilment_pb';
 import { CommercialRulesSchema } from '../../src/gen/millpool/v1/terms_pb';
 import { type Cluster, midMonthClock } from '../support/cluster';
 import { BUYER, OPERATOR, PLANNER } from '../support/jobs';
@@ -28,10 +27,8 @@ async function seedCharges(cluster: Cluster) {
     route,
     dueS: inDays(45),
   });
-  for (const { machineId, operation } of assignments) {
-    for (const event of ['started', 'finished'] as const)
-      await report(cluster, machineId, { case: event, value: { bookingId, operation, piecesGood: 20 } });
-  }
+  for (const { machineId, operation } of assignments)
+    await report(cluster, machineId, { case: 'finished', value: { bookingId, operation, piecesGood: 20 } });
   const correction = { bookingId, operation: 1, setupS: 900n, runS: 6180n, reason: '按车间记录更正' };
   await cluster.client(BillingService, member).correctUsage({ requestId: id(), ...correction });
 
@@ -97,7 +94,6 @@ test('the settlement', async ({ page, start }) => {
   await audit(page, 'month-end', 'operator /billing', row(page, 'Settled'));
 
   await billing.resolveDispute({ requestId: id(), account, entryId, creditFen: 2000n, resolution: '免收调机费' });
-  await cluster.client(FulfilmentService).applyPreset({ requestId: id(), name: 'recommended' });
   await addPerson(cluster, 'auditor', Role.AUDITOR);
   await cluster.restore(cluster.backUp(), 'restored');
   await openAs(page, cluster, 'auditor', '/billing?tab=audit');

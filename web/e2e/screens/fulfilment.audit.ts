@@ -1,4 +1,4 @@
-/** The stages of a shaft that is turned at one plant and milled at another, under the recommended rules. */
+/** The stages of a shaft that is turned at one plant and milled at another. */
 
 import type { Page } from '@playwright/test';
 import { AmendmentService } from '../../src/gen/millpool/v1/amendment_pb';
@@ -59,7 +59,7 @@ async function bookShaft(cluster: Cluster) {
   return { bookingId, buyer, turner, miller, perform, work, agreeAndSend, reviseDrawing };
 }
 
-test('a review, a counter and a quote under the rules', async ({ page, start }) => {
+test('a review, a counter and a quote', async ({ page, start }) => {
   const [cluster, dialog] = [await start(CLOCK), page.getByRole('dialog')];
   await bookShaft(cluster);
   await openAs(page, cluster, MILLER, '/work');

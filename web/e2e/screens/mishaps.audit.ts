@@ -1,7 +1,6 @@
-/** The screens of jobs that go wrong, under the rules for fair outcomes. */
+/** The screens of jobs that go wrong. */
 
 import type { Page } from '@playwright/test';
-import { AdminService } from '../../src/gen/millpool/v1/admin_pb';
 import { BookingService } from '../../src/gen/millpool/v1/booking_pb';
 import { Action } from '../../src/gen/millpool/v1/fulfilment_pb';
 import { midMonthClock } from '../support/cluster';
@@ -62,14 +61,6 @@ test('a short receipt, a ruling and a remake', async ({ page, start }) => {
 test('an outside step, a first article and a stop', async ({ page, start }) => {
   const [cluster, dialog] = [await start(CLOCK), page.getByRole('dialog')];
   await seedRules(cluster);
-  const admin = cluster.client(AdminService);
-  const policy = (await admin.getPolicy({})).policy!;
-  policy.fulfilment!.fairOutcomes = false;
-  await admin.putPolicy({ requestId: id(), policy, expectedRevision: policy.revision });
-  await openAs(page, cluster, OPERATOR, '/todo');
-  await button(page, 'Review').click();
-  await audit(page, 'fair-outcomes', 'operator /todo', dialog);
-  await confirm(page, 'Turn on');
 
   const { bookingId, buyer, turner, miller, perform, work, make } = await bookShafts(cluster, {
     outsideStep: 'heat treatment',

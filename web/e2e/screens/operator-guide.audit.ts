@@ -4,7 +4,6 @@ import { CapacityService } from '../../src/gen/millpool/v1/capacity_pb';
 import { HolidayService } from '../../src/gen/millpool/v1/holidays_pb';
 import { ShopFloorService } from '../../src/gen/millpool/v1/shopfloor_pb';
 import { Role } from '../../src/gen/millpool/v1/admin_pb';
-import { FulfilmentService } from '../../src/gen/millpool/v1/fulfilment_pb';
 import { midMonthClock } from '../support/cluster';
 import { addShop, BUYER, OPERATOR, region } from '../support/jobs';
 import { picture, WIDTH } from '../support/picture';
@@ -17,7 +16,6 @@ test('the first steps and the month’s end', async ({ page, start }) => {
   const cluster = await start({ insecureDev: true, args: midMonthClock(2) });
   const dialog = page.getByRole('dialog');
   const follow = (name: string) => page.getByRole('link', { name, exact: true }).click();
-  await cluster.client(FulfilmentService).applyPreset({ requestId: id(), name: 'recommended' });
   await addPerson(cluster, OPERATOR, Role.OPERATOR);
   await openAs(page, cluster, OPERATOR);
   await picture('first-steps', region(page, 'First steps'), WIDTH.sheet);
@@ -92,7 +90,6 @@ test('the first steps and the month’s end', async ({ page, start }) => {
     await visit(page, '/settings?tab=policy');
     await audit(page, 'policy-folded', 'operator /settings', 'Working hours');
     await expect(page.getByRole('textbox')).toHaveCount(11);
-    await expect(page.getByLabel('Fair outcomes')).toHaveCount(0);
   });
 
   await test.step('one charge of 450.00', async () => {

@@ -143,8 +143,8 @@ test('system warnings and the policy', async ({ page, start }) => {
   await button(page, 'Save policy').click();
   await audit(page, 'policy', 'operator /settings', invalid(page, 'Price per km'));
   await page.getByLabel('Price per km').fill('3.5');
-  await button(page, 'Use the recommended rules').click();
-  await confirm(page, 'Use the recommended rules');
+  await button(page, 'Restore the recommended settings').click();
+  await confirm(page, 'Restore the recommended settings');
   await page.getByLabel('Time to review a job').fill('2');
   await button(page, 'Save policy').click();
   await audit(page, 'policy-fulfilment', 'operator /settings', page.getByText('Saved.', { exact: true }));

@@ -6,7 +6,7 @@ import { drag, pointAt } from '../support/board';
 import type { Cluster } from '../support/cluster';
 import { photo } from '../support/files';
 import { answer } from '../support/import';
-import { BUYER, CONTACT, PLANNER, region } from '../support/jobs';
+import { BUYER, CONTACT, insist, PLANNER, region } from '../support/jobs';
 import { drawingPdf } from '../support/pdf';
 import { fillSite } from '../support/profile';
 import { audit, expect, invalid, openTab, row, test, visit } from '../support/screens';
@@ -159,6 +159,7 @@ test('the shop floor', async ({ page, start }) => {
   await button(task, 'Finish').click();
   await button(dialog, 'Scrapped pieces: one more').click();
   await audit(page, 'finish-dialog', 'plant /work', 'Only 19 of 20 pieces are good.');
+  await insist(dialog);
   await confirm(page, 'Finish 1 short');
 
   const { id: bookingId } = await book(cluster, token, { reference: 'PO-支架', route: [step('grinder')] });

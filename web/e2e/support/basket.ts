@@ -12,7 +12,7 @@ import { addShop, BUYER, CONTACT, PLANNER, seedRules } from './jobs';
 import { id, order, tokenOf } from './seed';
 import { expect } from './test';
 
-/** The recommended rules with 13 % VAT, and one mill at 嘉陵精密. */
+/** 13 % VAT, and one mill at 嘉陵精密. */
 export async function seedMill(cluster: Cluster, classes = ['mill']) {
   await seedRules(cluster);
   const admin = cluster.client(AdminService);

@@ -1,4 +1,5 @@
 import type { Locator, Page } from '@playwright/test';
+import { fillContact } from './basket';
 import { button } from './shop';
 import { expect } from './test';
 
@@ -28,6 +29,13 @@ export async function describePart(
 /** Chooses an option of a row. For the only row, that opens the dialog that books it. */
 export async function choose(page: Page | Locator, objective = 'Cheapest'): Promise<void> {
   await page.getByRole('article', { name: objective }).getByRole('button', { name: 'Choose' }).click();
+}
+
+/** Books or holds in the open dialog, past the warning that no drawing is attached. */
+export async function bookWithoutDrawing(page: Page, action: 'Book for' | 'Hold' = 'Book for'): Promise<void> {
+  await fillContact(page);
+  await page.getByRole('dialog').getByRole('button', { name: action }).click();
+  await button(page, 'Continue anyway').click();
 }
 
 export async function signIn(page: Page, login: string, password: string): Promise<void> {

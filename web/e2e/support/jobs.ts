@@ -1,11 +1,11 @@
 import type { Locator, Page } from '@playwright/test';
-import { AdminService, Role } from '../../src/gen/millpool/v1/admin_pb';
+import { Role } from '../../src/gen/millpool/v1/admin_pb';
 import { ReviewRule } from '../../src/gen/millpool/v1/company_pb';
 import { FulfilmentService } from '../../src/gen/millpool/v1/fulfilment_pb';
 import { Handover, MaterialSupply } from '../../src/gen/millpool/v1/fulfilment_terms_pb';
 import type { Cluster } from './cluster';
 import { drawingPdf } from './pdf';
-import { addPerson, addPlant, id, inDays, tokenOf } from './seed';
+import { addPerson, addPlant, id, inDays, tokenOf, workEveryDay } from './seed';
 import { button, confirm } from './shop';
 import { expect } from './test';
 
@@ -17,11 +17,9 @@ export const CONTACT = {
   deliveryAddress: '重庆市渝北区工业园 8 号',
 };
 
-/** An operator, a buyer and the recommended rules. Every day is a working day, so that the weekday does not matter. */
+/** An operator and a buyer, in an alliance that works every day. */
 export async function seedRules(cluster: Cluster) {
-  const { policy } = await cluster.client(FulfilmentService).applyPreset({ requestId: id(), name: 'recommended' });
-  policy!.fulfilment!.workdays = 7;
-  await cluster.client(AdminService).putPolicy({ requestId: id(), policy, expectedRevision: policy!.revision });
+  await workEveryDay(cluster);
   await addPerson(cluster, OPERATOR, Role.OPERATOR);
   await addPerson(cluster, BUYER, Role.BUYER, 'yubei', '渝北机器人');
 }

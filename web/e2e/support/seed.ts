@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { Code, ConnectError } from '@connectrpc/connect';
 import { expect, type Page } from '@playwright/test';
-import { Role } from '../../src/gen/millpool/v1/admin_pb';
+import { AdminService, Role } from '../../src/gen/millpool/v1/admin_pb';
 import { BookingService, type OrderSchema, PauseRule } from '../../src/gen/millpool/v1/booking_pb';
 import { CapacityService } from '../../src/gen/millpool/v1/capacity_pb';
 import { PeopleService } from '../../src/gen/millpool/v1/people_pb';
@@ -48,8 +48,17 @@ export async function addPerson(cluster: Cluster, login: string, role: Role, com
   await cluster.client(PeopleService).invitePerson({ requestId: id(), person, password: PASSWORD });
 }
 
+/** Makes every day a working day, so that the weekday does not matter. */
+export async function workEveryDay(cluster: Cluster) {
+  const admin = cluster.client(AdminService);
+  const policy = (await admin.getPolicy({})).policy!;
+  policy.fulfilment!.workdays = 7;
+  await admin.putPolicy({ requestId: id(), policy, expectedRevision: policy.revision });
+}
+
 /** Two members, two buyers and an operator. Logins: planner@PLANT.example, buyer@BUYER.example, operator@alliance.example. */
 export async function seedAlliance(cluster: Cluster) {
+  await workEveryDay(cluster);
   await addPlant(cluster, 'jialing', '嘉陵精密', ['mill', 'mill', 'lathe', 'five-axis'], 120);
   await addPlant(cluster, 'beibei', '北碚机械', ['mill', 'grinder', 'five-axis'], 200);
   await addPerson(cluster, 'planner@jialing.example', Role.MEMBER, 'jialing');
@@ -135,6 +144,7 @@ export const step = (className: string, runSPerPiece = 600) => ({ ...order().rou
 
 export type Report = MessageInitShape<typeof ReportWorkRequestSchema>['report'];
 
+/** It is confirmed, because a test works implausibly fast. */
 export function report(cluster: Cluster, machineId: string, report: Report) {
-  return cluster.client(ShopFloorService).reportWork({ requestId: id(), machineId, report });
+  return cluster.client(ShopFloorService).reportWork({ requestId: id(), machineId, report, confirmed: true });
 }

@@ -6,7 +6,7 @@ import { CapacityService } from '../../src/gen/millpool/v1/capacity_pb';
 import { PlanService } from '../../src/gen/millpool/v1/plan_pb';
 import { ShopFloorService } from '../../src/gen/millpool/v1/shopfloor_pb';
 import { Cluster } from './cluster';
-import { addPerson, addPlant, book, id, openAs, type Report, tokenOf } from './seed';
+import { addPerson, addPlant, book, id, openAs, type Report, report, tokenOf } from './seed';
 import { expect, test } from './test';
 
 type Changes = Parameters<typeof book>[2];
@@ -68,8 +68,8 @@ export class Shop {
   }
 
   /** Reports on the plant's first machine, which must be a mill. */
-  report(report: Report) {
-    return this.floor.reportWork({ requestId: id(), machineId: `${this.id}-mill-1`, report });
+  report(what: Report) {
+    return report(this.pool.cluster, `${this.id}-mill-1`, what);
   }
 }
 
