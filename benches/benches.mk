@@ -1,4 +1,4 @@
-# The benchmarks behind docs/benchmarks.md. `millpool-load --help` lists further workloads; LOAD= adds options to it.
+# The benchmarks behind docs/benchmarks.md. LOAD= adds options to `millpool-load`.
 
 BENCHMARKS ?= promises promises-rush exact replay alliance live fjsp lateness catch-up own-orders parts \
 	load etcd beside-solver overload failover failures rush list agents ledger soak web

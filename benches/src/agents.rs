@@ -4,7 +4,7 @@
 //! A change is put into an agent's outbox as its adapters do it, and counts as known when the leader says that it is
 //! applied, which a majority has on disk by then.
 
-use crate::args::Args;
+use crate::args::Agents;
 use crate::asked;
 use crate::floor::{Floor, Voice};
 use crate::report::Results;
@@ -28,25 +28,21 @@ const WARM_UP: Duration = Duration::from_secs(2);
 /// How long the last changes may take to be known.
 const PATIENCE: Duration = Duration::from_secs(120);
 
-/// Lets `plants` agents report for as long as a measurement takes.
-pub(crate) async fn run(
-    stage: &Stage,
-    args: &Args,
-    plants: usize,
-    results: &mut Results,
-) -> anyhow::Result<()> {
+/// Lets the plants' agents report for as long as a measurement takes.
+pub(crate) async fn run(stage: &Stage, args: &Agents, results: &mut Results) -> anyhow::Result<()> {
+    let (plants, seconds) = (args.plants, args.length.seconds);
     register(stage, plants).await?;
     let machines = |plant| (0..MACHINES).map(|machine| machine_id(plant, machine)).collect();
     let floor = Floor::open(stage, (0..plants).map(|plant| (plant_id(plant), machines(plant)))).await?;
     let begun = Instant::now() + WARM_UP;
-    let until = begun + Duration::from_secs(args.seconds);
+    let until = begun + Duration::from_secs(seconds);
     let voices = floor.plants.iter().map(|plant| plant.voice.clone()).enumerate();
     let mut reporting: JoinSet<_> =
         voices.map(|(plant, voice)| report(plant, plants, voice, begun, until)).collect();
     tokio::time::sleep_until(begun.into()).await;
     let before = stage.busy_s();
     tokio::time::sleep_until(until.into()).await;
-    let cores_of = |(after, before): (&f64, &f64)| (after - before) / args.seconds as f64;
+    let cores_of = |(after, before): (&f64, &f64)| (after - before) / seconds as f64;
     let cores: Vec<f64> = stage.busy_s().iter().zip(&before).map(cores_of).collect();
     let mut sample = Sample::new()?;
     let mut changes = 0;
@@ -58,7 +54,7 @@ pub(crate) async fn run(
     sample.elapsed = until - begun;
     results.add(&format!("state changes of {plants} agents"), plants, &sample);
     results.note(format!(
-        "{} machines; {changes} changes, all of them applied; cores of the coordinators: {cores:.2?}",
+        "{} machines; {changes} changes, all of them applied; CPU cores used per coordinator: {cores:.2?}",
         plants * MACHINES
     ));
     // Where days take seconds, coordinators have a day's work to do in them.

@@ -19,7 +19,7 @@ pub(crate) async fn run(stage: &Stage, plant: &str, results: &mut Results) -> an
     let ways = [
         ("the alliance by day", Group::All, Grain::Day, ""),
         ("plants by day", Group::Plant, Grain::Day, ""),
-        ("machines in all", Group::Machine, Grain::Whole, ""),
+        ("machines in total", Group::Machine, Grain::Whole, ""),
         ("a plant's machines by shift", Group::Machine, Grain::Shift, plant),
     ];
     let client = stage.client("operator:load", 0)?;

@@ -1,6 +1,6 @@
 //! Comparison workloads: bookings against etcd puts, and with and without a continuously running solver.
 
-use crate::args::{Args, Solver};
+use crate::args::{Length, Load, Setup, Solver};
 use crate::calls::{self, PEAK_CLIENTS};
 use crate::etcd::Etcd;
 use crate::pace::{Pace, drive};
@@ -15,11 +15,11 @@ const REPEATS: usize = 3;
 const BOOKINGS_PER_MACHINE: usize = 5;
 
 /// Measures bookings and etcd's puts at every number of clients.
-pub(crate) async fn etcd(stage: &Stage, args: &Args, results: &mut Results) -> anyhow::Result<()> {
+pub(crate) async fn etcd(stage: &Stage, load: &Load, results: &mut Results) -> anyhow::Result<()> {
     let etcd = Etcd::start(stage.folder()?).await?;
-    let pace = Pace::of(args);
+    let pace = Pace::of(load.length);
     for repeat in 0..REPEATS {
-        for &clients in &args.clients {
+        for &clients in &load.clients {
             let putters = etcd.clients(clients, &format!("{repeat}/{clients}"))?;
             let puts = drive(pace, &putters, async |putter| match putter.put().await {
                 Ok(()) => Done::Well,
@@ -34,19 +34,22 @@ pub(crate) async fn etcd(stage: &Stage, args: &Args, results: &mut Results) -> a
 }
 
 /// Measures bookings at one rate beside a solver that never rests, and without one, each time in a new cluster.
-pub(crate) async fn solver(args: &Args, results: &mut Results) -> anyhow::Result<()> {
+pub(crate) async fn solver(args: &Setup, length: Length) -> anyhow::Result<Results> {
+    let mut results = Results::of(args);
+    results.solver = None;
+
     let mut easy = None;
     let (mut alone, mut beside) = (Vec::new(), Vec::new());
     for repeat in 1..=REPEATS {
         let turns =
-            [("without solver", Solver::Off, &mut alone), ("beside the solver", Solver::Always, &mut beside)];
+            [("without solver", Solver::Off, &mut alone), ("with solver", Solver::Always, &mut beside)];
         for (how, solver, p99_ms) in turns {
             let data = args.data.as_ref().map(|folder| folder.join(format!("{solver:?}-{repeat}")));
-            let stage = Stage::set_up(&Args { solver, data, ..args.clone() }).await?;
+            let stage = Stage::set_up(&Setup { solver, data, ..args.clone() }).await?;
             calls::fill(&stage, BOOKINGS_PER_MACHINE * args.machines).await?;
             let pace = match easy {
                 Some(pace) => pace,
-                None => *easy.insert(calls::easy_pace(&stage, args, results).await?),
+                None => *easy.insert(calls::easy_pace(&stage, length, &mut results).await?),
             };
             let booked = calls::book(&stage, pace, PEAK_CLIENTS).await?;
             results.add(&pace.name(&format!("book {how}")), PEAK_CLIENTS, &booked);
@@ -58,5 +61,5 @@ pub(crate) async fn solver(args: &Args, results: &mut Results) -> anyhow::Result
         }
     }
     results.check(&targets::BESIDE_SOLVER, median(beside) / median(alone));
-    Ok(())
+    Ok(results)
 }

@@ -1,6 +1,6 @@
-//! The default workload: bookings, quotes and reads, plus watches at a fixed rate.
+//! Bookings, quotes and reads, plus watches at a fixed rate.
 
-use crate::args::Args;
+use crate::args::{Calls, Length};
 use crate::buyer::{Buyer, Made};
 use crate::pace::{Pace, drive};
 use crate::report::Results;
@@ -9,13 +9,12 @@ use crate::stage::Stage;
 use crate::targets;
 use crate::watches::Watches;
 use anyhow::Context as _;
-use futures::future::{join_all, try_join_all};
+use futures::future::try_join_all;
 use futures::stream::StreamExt as _;
 use millpool_proto::v1::{Consistency, GetBookingRequest, ListBookingsRequest, Page, QuoteRequest};
-use std::cell::{Cell, RefCell};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 /// Bookings of a measurement that are cancelled at the same time afterwards.
 const CANCELLED_AT_ONCE: usize = 32;
@@ -26,14 +25,18 @@ pub(crate) const PEAK_CLIENTS: usize = 64;
 /// Of the peak, where it is to be seen how long bookings take beside something else: nothing queues up by itself.
 const EASY: f64 = 0.5;
 
-/// Measures bookings, quotes and reads at a number of clients, and gives the time back.
-pub(crate) async fn run(
-    stage: &Stage,
-    args: &Args,
-    clients: usize,
-    results: &mut Results,
-) -> anyhow::Result<()> {
-    let (pace, buyers) = (Pace::of(args), stage.buyers(clients)?);
+/// Measures bookings, quotes and reads at every number of clients.
+pub(crate) async fn run(stage: &Stage, args: &Calls, results: &mut Results) -> anyhow::Result<()> {
+    for &clients in &args.load.clients {
+        measure(stage, args, clients, results).await?;
+    }
+    Ok(())
+}
+
+/// Measures them at one number of clients, and gives the time back.
+async fn measure(stage: &Stage, args: &Calls, clients: usize, results: &mut Results) -> anyhow::Result<()> {
+    let pace = Pace { rate: args.rate.map(f64::from), ..Pace::of(args.load.length) };
+    let buyers = stage.buyers(clients)?;
     let watches = match pace.rate {
         Some(_) => Some(Watches::open(&buyers).await?),
         None => None,
@@ -41,9 +44,9 @@ pub(crate) async fn run(
     let (booked, made) = book_and_keep(pace, &buyers).await?;
     results.add(&pace.name("book"), clients, &booked);
     if let Some(watches) = watches {
-        results.add("from a booking's answer to its watch", clients, &watches.told(&made).await?);
+        results.add("booking response to watch event", clients, &watches.told(&made).await?);
     }
-    for (name, serializable) in [("quote", false), ("quote, any node's", true)] {
+    for (name, serializable) in [("quote", false), ("quote, serializable", true)] {
         let quoted = drive(pace, &buyers, async |buyer| {
             let consistency = Some(Consistency { serializable, min_revision: 0 });
             match buyer.client.quote(QuoteRequest { order: Some(buyer.order()), consistency }).await {
@@ -53,9 +56,9 @@ pub(crate) async fn run(
         });
         let quoted = quoted.await?;
         results.add(&pace.name(name), clients, &quoted);
-        if args.offer_overtime
+        if args.setup.offer_overtime
             && !serializable
-            && (clients, args.operations, args.machines) == (1, Some(8), 300)
+            && (clients, args.setup.operations, args.setup.machines) == (1, Some(8), 300)
         {
             results
                 .check(&targets::OVERTIME_QUOTE, if quoted.rate() > 0.0 { quoted.ms(0.5) } else { f64::NAN });
@@ -67,8 +70,8 @@ pub(crate) async fn run(
 }
 
 /// Measures how many bookings are made at most in a second, and gives the time back.
-pub(crate) async fn peak(stage: &Stage, args: &Args, results: &mut Results) -> anyhow::Result<f64> {
-    let (pace, buyers) = (Pace::of(args), stage.buyers(PEAK_CLIENTS)?);
+pub(crate) async fn peak(stage: &Stage, length: Length, results: &mut Results) -> anyhow::Result<f64> {
+    let (pace, buyers) = (Pace::of(length), stage.buyers(PEAK_CLIENTS)?);
     let over = Instant::now() + pace.lasts();
     let (booked, made) = book_and_keep(pace, &buyers).await?;
     results.add("book", PEAK_CLIENTS, &booked);
@@ -85,8 +88,8 @@ pub(crate) fn rate(made: &[Made], over: Instant, pace: Pace) -> f64 {
 }
 
 /// Measures the peak, and answers with a pace that leaves room.
-pub(crate) async fn easy_pace(stage: &Stage, args: &Args, results: &mut Results) -> anyhow::Result<Pace> {
-    Ok(Pace::of(args).at(EASY * peak(stage, args, results).await?))
+pub(crate) async fn easy_pace(stage: &Stage, length: Length, results: &mut Results) -> anyhow::Result<Pace> {
+    Ok(Pace::of(length).at(EASY * peak(stage, length, results).await?))
 }
 
 /// Measures bookings alone, and gives the time back.
@@ -120,32 +123,8 @@ pub(crate) async fn book_and_keep(pace: Pace, buyers: &[Buyer]) -> anyhow::Resul
     Ok((booked, made.into_inner().unwrap_or_else(PoisonError::into_inner)))
 }
 
-/// Measures bookings for as long as `work` lasts. Each buyer waits for `pause` after a response. The bookings stay.
-pub(crate) async fn book_during<T>(
-    buyers: &[Buyer],
-    pause: Duration,
-    work: impl Future<Output = anyhow::Result<T>>,
-) -> anyhow::Result<(Sample, T)> {
-    let (sample, is_over, began) = (RefCell::new(Sample::new()?), Cell::new(false), Instant::now());
-    let booking = join_all(buyers.iter().map(async |buyer| {
-        while !is_over.get() {
-            let sent = Instant::now();
-            let done = buyer.book().await.into();
-            sample.borrow_mut().count(sent.elapsed(), done);
-            tokio::time::sleep(pause).await;
-        }
-    }));
-    let working = async {
-        let result = work.await;
-        is_over.set(true);
-        result
-    };
-    let (_, result) = futures::join!(booking, working);
-    Ok((Sample { elapsed: began.elapsed(), ..sample.into_inner() }, result?))
-}
-
 async fn read(pace: Pace, buyers: &[Buyer], made: &[Made], results: &mut Results) -> anyhow::Result<()> {
-    for (name, serializable) in [("read, linearizable", false), ("read, any node's", true)] {
+    for (name, serializable) in [("read, linearizable", false), ("read, serializable", true)] {
         let turn = AtomicUsize::new(0);
         let sample = drive(pace, buyers, async |buyer| {
             let at = turn.fetch_add(1, Ordering::Relaxed);

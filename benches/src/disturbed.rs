@@ -4,7 +4,7 @@
 //! the failed machine stands elsewhere, or later, on the lists that the plants' agents have kept, and until the buyers' watch
 //! has told so. Beside it every machine reports a change of state each second.
 
-use crate::args::Args;
+use crate::args::Setup;
 use crate::calls;
 use crate::floor::{Floor, Voice};
 use crate::report::Results;
@@ -12,9 +12,9 @@ use crate::sample::{Done, Sample};
 use crate::stage::Stage;
 use crate::targets;
 use anyhow::{Context as _, bail};
+use millpool_agent_core::dispatch::StoredList;
 use millpool_cli::client::WatchEvent;
 use millpool_demo::clock::wall_ms;
-use millpool_node_agent::dispatch::Kept;
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{
     Booking, DispatchItem, MachineDown, MachineState, MachineUp, StateChanged, WatchBookingsRequest,
@@ -39,7 +39,7 @@ const NEWS_MAX: usize = 1024;
 /// Lets `count` machines fail.
 pub(crate) async fn run(
     stage: &Stage,
-    args: &Args,
+    args: &Setup,
     count: usize,
     results: &mut Results,
 ) -> anyhow::Result<()> {
@@ -74,11 +74,11 @@ pub(crate) async fn run(
     }
     (lists.elapsed, buyers.elapsed) = (begun.elapsed(), begun.elapsed());
     beside.shutdown().await;
-    results.add("from a failure to the plants' lists", floor.plants.len(), &lists);
-    results.add("from a failure to the buyers", floor.plants.len(), &buyers);
+    results.add("machine failure to dispatch lists", floor.plants.len(), &lists);
+    results.add("machine failure to buyer notification", floor.plants.len(), &buyers);
     results.check(&targets::LISTS, lists.ms(0.99) / 1000.0);
     results.note(format!(
-        "{count} failures among {} machines; {moved} operations had to move; {} bookings were at risk then that had not been",
+        "{count} failures among {} machines; {moved} operations had to move; {} bookings became at risk",
         args.machines,
         at_risk.len()
     ));
@@ -129,7 +129,7 @@ impl Failure {
 
 /// What plants and buyers were told last.
 struct Known {
-    lists: Vec<Arc<Kept>>,
+    lists: Vec<Arc<StoredList>>,
     bookings: BTreeMap<String, Heard>,
     news: mpsc::Receiver<News>,
     /// Those who bring it; with them it ends.
@@ -143,7 +143,7 @@ struct Heard {
 }
 
 enum News {
-    List(usize, Arc<Kept>),
+    List(usize, Arc<StoredList>),
     Bookings(Vec<Booking>),
 }
 

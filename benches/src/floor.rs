@@ -4,15 +4,16 @@
 
 use crate::stage::Stage;
 use anyhow::{Context as _, ensure};
+use millpool_agent_core::clock::Clock;
+use millpool_agent_core::dispatch::StoredList;
+use millpool_agent_core::environment::Environment;
+use millpool_agent_core::health::{Health, Line};
+use millpool_agent_core::manual;
+use millpool_agent_core::outbox::{BYTES_MAX_LEAST, Entry, Outbox};
+use millpool_agent_runtime::agent::{Agent, AgentError, Options};
+use millpool_agent_runtime::protocols::{Adapter, Machine};
+use millpool_agent_runtime::session::{Timing, Token};
 use millpool_demo::clock::AllianceClock;
-use millpool_node_agent::adapter::manual;
-use millpool_node_agent::agent::{Adapter, Agent, AgentError, Machine, Options};
-use millpool_node_agent::clock::Clock;
-use millpool_node_agent::dispatch::Kept;
-use millpool_node_agent::ground::Ground;
-use millpool_node_agent::health::{Health, Line};
-use millpool_node_agent::outbox::{BYTES_MAX_LEAST, Entry, Outbox};
-use millpool_node_agent::session::{Timing, Token};
 use millpool_proto::v1::AgentEvent;
 use millpool_proto::v1::agent_event::What;
 use std::path::{Path, PathBuf};
@@ -41,7 +42,7 @@ pub(crate) struct Plant {
     /// Where what happens on them is told.
     pub(crate) voice: Voice,
     /// Its list.
-    pub(crate) kept: watch::Receiver<Arc<Kept>>,
+    pub(crate) kept: watch::Receiver<Arc<StoredList>>,
     health: Health,
 }
 
@@ -73,7 +74,7 @@ impl Floor {
         let mut floor = Self { plants: Vec::new(), running: JoinSet::new(), stop, dir };
         for (plant_id, machines) in plants {
             let options = options(stage, &plant_id, &machines, &floor.dir);
-            let agent = Agent::open(options, clock, Ground::Machine)?;
+            let agent = Agent::open(options, clock, Environment::Machine)?;
             let (outbox, kept, health) = (agent.outbox(), agent.kept(), agent.health());
             floor.plants.push(Plant { machines, voice: Voice { outbox, clock }, kept, health });
             floor.running.spawn(agent.run(floor.stop.clone()));
@@ -116,7 +117,7 @@ fn folder() -> anyhow::Result<PathBuf> {
 }
 
 fn options(stage: &Stage, plant_id: &str, machines: &[String], dir: &Path) -> Options {
-    let adapter = || Adapter::Manual(manual::Options { progress_s: 900, power: None });
+    let adapter = || Adapter::Manual(Box::new(manual::Options { progress_s: 900, power: None }));
     Options {
         plant_id: plant_id.to_owned(),
         agent_id: "agent".to_owned(),

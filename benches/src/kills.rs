@@ -60,7 +60,7 @@ pub(crate) async fn run(stage: &mut Stage, kills: u32, results: &mut Results) ->
         pause = pause.max(longest_pause(&acknowledged));
     }
     let pause = pause.as_secs_f64();
-    results.note(format!("at most {pause:.2} s without a booking while the dead came back"));
+    results.note(format!("at most {pause:.2} s without a booking while killed nodes restarted"));
     results.note(format!("a killed node restarted and caught up within {slowest_restart:.1?}"));
     results.check(&targets::FAILOVER, p99(results.failovers.clone()));
     let _ = stop.send(true);

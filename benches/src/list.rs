@@ -1,6 +1,6 @@
 //! Order lists: the time from the request to the last booking, by size and row order. Each run has a new cluster.
 
-use crate::args::Args;
+use crate::args::Setup;
 use crate::report::Results;
 use crate::stage::Stage;
 use crate::targets;
@@ -22,23 +22,26 @@ const ROW_ORDERS: [RowOrder; 3] = [
     ("shuffled", |rows| rows.shuffle(&mut StdRng::seed_from_u64(1))),
 ];
 
-pub(crate) async fn run(args: &Args, count: usize, results: &mut Results) -> anyhow::Result<()> {
+pub(crate) async fn run(args: &Setup, count: usize) -> anyhow::Result<Results> {
+    let mut results = Results::of(args);
     // One release for all runs, so that they pose the same problem.
     let release_s = (millpool_demo::clock::wall_ms() / 1000 / DAY_S + 3) * DAY_S;
-    let (small_s, _) = measure(args, orders(args, count / 10, release_s), ROW_ORDERS[1], results).await?;
+    let (small_s, _) =
+        measure(args, orders(args, count / 10, release_s), ROW_ORDERS[1], &mut results).await?;
     let (mut slowest_s, mut fewest, mut most) = (0.0_f64, u32::MAX, 0);
     for row_order in ROW_ORDERS {
-        let (took_s, on_time) = measure(args, orders(args, count, release_s), row_order, results).await?;
+        let (took_s, on_time) =
+            measure(args, orders(args, count, release_s), row_order, &mut results).await?;
         (slowest_s, fewest, most) = (slowest_s.max(took_s), fewest.min(on_time), most.max(on_time));
     }
     results.check(&targets::LIST, slowest_s);
     results.check(&targets::LIST_GROWTH, slowest_s / small_s);
     results.check(&targets::LIST_SPREAD, f64::from(most - fewest));
-    Ok(())
+    Ok(results)
 }
 
 /// Three operations of about two hours each. From the fifth day on, one order per machine is due every 30 hours.
-fn orders(args: &Args, count: usize, release_s: i64) -> Vec<ListedOrder> {
+fn orders(args: &Setup, count: usize, release_s: i64) -> Vec<ListedOrder> {
     let mut source = Orders::new(args.seed, 0, release_s, "list")
         .with_supplies(args.everyday)
         .with_operations(args.operations.or(Some(3)));
@@ -52,7 +55,7 @@ fn orders(args: &Args, count: usize, release_s: i64) -> Vec<ListedOrder> {
 
 /// Returns the time taken, seconds, and the orders on time.
 async fn measure(
-    args: &Args,
+    args: &Setup,
     mut orders: Vec<ListedOrder>,
     (name, rearrange): RowOrder,
     results: &mut Results,

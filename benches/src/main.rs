@@ -6,15 +6,14 @@
 //! |---|---|
 //! | The command line and exit codes | [`subcommands`], [`args`], [`exit`] |
 //! | The cluster and its clients | [`stage`], [`buyer`], [`floor`], [`pace`], [`cores`] |
-//! | The default workload: bookings, quotes and reads | [`calls`] |
+//! | Bookings, quotes and reads | [`calls`] |
 //! | The comparison with etcd | [`beside`], [`etcd`] |
 //! | Benchmarks without a cluster | [`offline`], [`replay`], [`own_orders`] |
-//! | Results | [`sample`], [`report`], [`labels`], [`targets`], [`destination`] |
+//! | Results | [`sample`], [`report`], [`targets`], [`destination`] |
 
 mod agents;
 mod args;
 mod asked;
-mod basket;
 mod beside;
 mod buyer;
 mod calls;
@@ -22,18 +21,13 @@ mod cores;
 mod destination;
 mod direct;
 mod disturbed;
-mod drawings;
 mod etcd;
 mod exit;
-mod feeds;
 mod floor;
 mod kills;
-mod labels;
-mod late_quotes;
 mod ledger;
 mod list;
 mod live;
-mod long_lists;
 mod offline;
 mod overload;
 mod overtime;
@@ -48,21 +42,17 @@ mod solver_thread;
 mod stage;
 mod subcommands;
 mod targets;
-mod todo;
 mod watches;
 mod workload;
-mod year;
 
 use anyhow::Context as _;
+use clap::Parser as _;
 use millpool_demo::interrupt::interrupted;
-use solver_thread::detached;
 use std::process::ExitCode;
-use subcommands::Invocation;
+use subcommands::Workload;
 
 fn main() -> ExitCode {
-    let invocation = subcommands::parse(std::env::args_os().collect()).unwrap_or_else(|error| error.exit());
-
-    match run_until_interrupted(invocation) {
+    match run_until_interrupted(Workload::parse()) {
         Ok(true) => ExitCode::SUCCESS,
         Ok(false) => ExitCode::from(exit::MISSED),
         Err(error) => {
@@ -73,21 +63,13 @@ fn main() -> ExitCode {
 }
 
 /// Runs the benchmark. An interrupt drops it, which stops the coordinators that it has started.
-fn run_until_interrupted(invocation: Invocation) -> anyhow::Result<bool> {
+fn run_until_interrupted(workload: Workload) -> anyhow::Result<bool> {
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
 
     runtime.context("starting the runtime")?.block_on(async {
         tokio::select! {
-            done = run(invocation) => done,
+            done = workload::run(workload) => done,
             () = interrupted() => anyhow::bail!("interrupted"),
         }
     })
-}
-
-/// Returns whether every target was reached.
-async fn run(invocation: Invocation) -> anyhow::Result<bool> {
-    match invocation {
-        Invocation::Offline(command) => detached(move || offline::run(&command)).await?.map(|()| true),
-        Invocation::Workload(args) => workload::run(*args).await,
-    }
 }

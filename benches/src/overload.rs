@@ -2,7 +2,7 @@
 //!
 //! Peak and overload take turns, as a machine's speed changes within minutes: each overload is held against the peak just before.
 
-use crate::args::Args;
+use crate::args::Overload;
 use crate::buyer::Buyer;
 use crate::pace::{AT_ONCE_MAX, NOT_SENT, Pace};
 use crate::report::{Results, median};
@@ -34,16 +34,12 @@ struct Round {
     recovered: Duration,
 }
 
-/// Offers `factor` times what is got done at most.
-pub(crate) async fn run(
-    stage: &Stage,
-    args: &Args,
-    factor: u32,
-    results: &mut Results,
-) -> anyhow::Result<()> {
+/// Offers a multiple of the peak throughput.
+pub(crate) async fn run(stage: &Stage, args: &Overload, results: &mut Results) -> anyhow::Result<()> {
     if args.yielding {
         cores::lower_priority()?;
-        results.note("the clients had the lowest priority, at the peaks too".to_owned());
+        results
+            .note("the clients had the lowest priority, including during the peak measurements".to_owned());
     }
     if args.separate_cores {
         cores::separate_from(stage.process_ids())?;
@@ -51,18 +47,18 @@ pub(crate) async fn run(
     }
 
     let memory_before = stage.resident_bytes();
-    let alone = calls::book(stage, Pace::of(args), 1).await?;
+    let alone = calls::book(stage, Pace::of(args.length), 1).await?;
     results.add("book", 1, &alone);
     let usual = Duration::from_secs_f64(2.0 * alone.ms(0.99) / 1000.0);
     let mut rounds = Vec::new();
     for _ in 0..ROUNDS {
-        let peak = calls::peak(stage, args, results).await?;
-        let pace = Pace::of(args).at(peak * f64::from(factor));
+        let peak = calls::peak(stage, args.length, results).await?;
+        let pace = Pace::of(args.length).at(peak * f64::from(args.factor));
         let round = overload(stage, pace, peak, usual).await?;
-        results.add(&pace.name("book, asked once"), CONNECTIONS, &round.offered);
+        results.add(&pace.name("book, no retries"), CONNECTIONS, &round.offered);
         rounds.push(round);
     }
-    judge(&rounds, factor, results)?;
+    judge(&rounds, args.factor, results)?;
     let mib = |bytes: Vec<u64>| bytes.iter().map(|b| format!("{}", b >> 20)).collect::<Vec<_>>().join(", ");
     let (before, after) = (mib(memory_before), mib(stage.resident_bytes()));
     results.note(format!("resident memory of the nodes before and after: {before} and {after} MiB"));
@@ -96,15 +92,16 @@ fn judge(rounds: &[Round], factor: u32, results: &mut Results) -> anyhow::Result
         beside.add(&round.beside);
         beside.elapsed += round.beside.elapsed;
     }
-    results.add("book beside the overload, asked once", 1, &beside);
+    results.add("book as another buyer during overload, no retries", 1, &beside);
     let came: Vec<f64> = rounds
         .iter()
         .map(|r| arrived(&r.offered) as f64 / r.offered.elapsed.as_secs_f64() / r.peak)
         .collect();
     let goodput: Vec<f64> = rounds.iter().map(|r| r.goodput / r.peak).collect();
     let listed = |times: &[f64]| times.iter().map(|t| format!("{t:.2}")).collect::<Vec<_>>().join(", ");
-    results.note(format!("of {factor} times the peak there arrived, round by round: {}", listed(&came)));
-    results.note(format!("and there were made: {}", listed(&goodput)));
+    results
+        .note(format!("of {factor} times the peak, the multiple actually sent per round: {}", listed(&came)));
+    results.note(format!("goodput per round, relative to the peak: {}", listed(&goodput)));
     results
         .check(&targets::ARRIVED, 100.0 * came.into_iter().fold(f64::INFINITY, f64::min) / f64::from(factor));
     results.check(&targets::GOODPUT, 100.0 * median(goodput));

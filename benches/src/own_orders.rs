@@ -1,6 +1,6 @@
 //! One large plant's own orders, in process: the time to plan them, and what they add to quotes and to the state machine's work.
 
-use crate::args::Args;
+use crate::args::OwnOrders;
 use crate::direct::{self, START_S, apply, apply_as};
 use crate::report::Results;
 use crate::targets;
@@ -80,7 +80,8 @@ struct Bench {
     results: Results,
 }
 
-pub(crate) fn run(args: &Args, count: usize) -> anyhow::Result<Results> {
+pub(crate) fn run(args: &OwnOrders) -> anyhow::Result<Results> {
+    let count = args.orders;
     let mut bench = Bench::new(args)?;
     bench.next_morning(MORNING_ORDERS.min(5 * count))?;
 
@@ -112,13 +113,13 @@ pub(crate) fn run(args: &Args, count: usize) -> anyhow::Result<Results> {
 }
 
 impl Bench {
-    fn new(args: &Args) -> anyhow::Result<Bench> {
+    fn new(args: &OwnOrders) -> anyhow::Result<Bench> {
         let (machines, demo) = (MACHINES + args.machines, Blueprint::demo(args.seed, START_S));
         let mut alliance = Alliance::new(Blueprint { machines, days: 92, own_permille: 0, ..demo });
         alliance.machines[..MACHINES].iter_mut().for_each(|machine| machine.plant_id = PLANT.into());
         let mut empty = direct::register(&alliance)?;
         direct::set_rules(&mut empty, Rules::recommended())?;
-        Ok(Bench { alliance, empty, member: MemberId::trusted(PLANT), results: Results::new(args) })
+        Ok(Bench { alliance, empty, member: MemberId::trusted(PLANT), results: Results::new(args.machines) })
     }
 
     /// Orders of four steps of about an hour, each on a group of five machines. Every fourth step hands on transfer batches.
@@ -173,7 +174,7 @@ impl Bench {
             (began.elapsed().as_secs_f64(), self.empty.clone(), Times::default());
         ensure!(!draft.edit.seats.is_empty(), "the search found no better plan than the orders in a row");
         for part in draft.edit.into_parts() {
-            entries.measure(|| apply_as(&mut state, &self.member, START_S, Command::of_own_edit(part)))?;
+            entries.measure(|| apply_as(&mut state, &self.member, START_S, Command::OwnEdit(part.into())))?;
         }
         let violations = invariants::violations(&state);
         ensure!(violations.is_empty(), "the plan is invalid: {violations:?}");
@@ -201,7 +202,7 @@ impl Bench {
         let mut state = self.empty.clone();
         let draft = own::plan(&state, &first, Effort::Iterations(count as u64), &Control::default())?;
         for part in draft.edit.into_parts() {
-            apply_as(&mut state, &self.member, START_S, Command::of_own_edit(part))?;
+            apply_as(&mut state, &self.member, START_S, Command::OwnEdit(part.into()))?;
         }
         apply(&mut state, START_S + DAY_S, Command::Tick)?;
 
@@ -226,7 +227,7 @@ impl Bench {
         let (pool, mut times, mut offered) = (Pool::build(state, START_S), Times::default(), 0);
         for wish in wishes(&self.alliance, count) {
             let order = read_order(wish.order(0, START_S))?;
-            offered += usize::from(times.measure(|| quote::quoted(state, &pool, &order, START_S)).is_ok());
+            offered += usize::from(times.measure(|| quote::offers(state, &pool, &order, START_S)).is_ok());
         }
         ensure!(offered > count / 2, "only {offered} of {count} orders got a quote");
         Ok(times)

@@ -2,7 +2,7 @@
 //!
 //! At a rate the clock starts when a request was due, so that a stall is seen by everyone who comes during it.
 
-use crate::args::Args;
+use crate::args::Length;
 use crate::sample::{Done, Sample};
 use anyhow::bail;
 use futures::future::join_all;
@@ -27,9 +27,9 @@ pub(crate) struct Pace {
 }
 
 impl Pace {
-    /// As the command line says.
-    pub(crate) fn of(args: &Args) -> Self {
-        Self { rate: args.rate.map(f64::from), measured: Duration::from_secs(args.seconds) }
+    /// A closed loop of this length.
+    pub(crate) fn of(length: Length) -> Self {
+        Self { rate: None, measured: Duration::from_secs(length.seconds) }
     }
 
     /// At a rate, for as long.
@@ -44,7 +44,7 @@ impl Pace {
 
     /// What is done, and how it comes.
     pub(crate) fn name(self, what: &str) -> String {
-        self.rate.map_or(what.to_owned(), |rate| format!("{what}, {rate:.0}/s arriving"))
+        self.rate.map_or(what.to_owned(), |rate| format!("{what}, {rate:.0}/s offered"))
     }
 }
 

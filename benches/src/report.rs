@@ -1,7 +1,6 @@
 //! Result reporting, as tables and as JSON.
 
-use crate::args::{Args, Beside, Solver};
-use crate::labels::label;
+use crate::args::{Setup, Solver};
 use crate::sample::Sample;
 use crate::targets::{self, Outcome, Target};
 use comfy_table::{Table, presets};
@@ -9,7 +8,7 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 
 /// Everything that was measured.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub(crate) struct Results {
     /// Cores that everything shared: coordinators, clients and solver.
     cores: usize,
@@ -18,7 +17,7 @@ pub(crate) struct Results {
     /// Operations of each order; none where they were one or two.
     operations: Option<usize>,
     /// When the solver worked beside it all; none where it took turns.
-    solver: Option<Solver>,
+    pub(crate) solver: Option<Solver>,
     /// Whether clients preferred the leader.
     leader_preferred: bool,
     /// Whether the alliance had the preset, own orders, overtime and supplies.
@@ -34,7 +33,6 @@ pub(crate) struct Results {
     /// What else was seen, in words.
     notes: Vec<String>,
     /// The run's targets and their outcomes.
-    #[serde(rename = "marks")]
     targets: Vec<Outcome>,
 }
 
@@ -87,33 +85,37 @@ impl Measured {
 }
 
 impl Results {
-    pub(crate) fn new(args: &Args) -> Self {
+    /// For a workload without a cluster.
+    pub(crate) fn new(machines: usize) -> Self {
         Self {
             cores: std::thread::available_parallelism().map_or(1, usize::from),
-            machines: args.machines,
-            operations: args.operations,
-            solver: (args.beside != Some(Beside::Solver)).then_some(args.solver),
-            leader_preferred: !args.spread,
-            everyday: args.everyday,
-            no_fastest: args.no_fastest,
-            measurements: Vec::new(),
-            pairs: Vec::new(),
-            failovers: Vec::new(),
-            notes: args.coordinator.iter().map(|file| format!("coordinator: {}", file.display())).collect(),
-            targets: Vec::new(),
+            machines,
+            ..Self::default()
+        }
+    }
+
+    pub(crate) fn of(setup: &Setup) -> Self {
+        Self {
+            operations: setup.operations,
+            solver: Some(setup.solver),
+            leader_preferred: !setup.spread,
+            everyday: setup.everyday,
+            no_fastest: setup.no_fastest,
+            notes: setup.coordinator.iter().map(|file| format!("coordinator: {}", file.display())).collect(),
+            ..Self::new(setup.machines)
         }
     }
 
     /// Takes a measurement, and says it.
     pub(crate) fn add(&mut self, what: &str, clients: usize, sample: &Sample) {
         let measured = Measured::of(sample);
-        eprintln!("{}, {clients} clients: {:.0} per second", label(what), measured.per_second);
+        eprintln!("{what}, {clients} clients: {:.0} per second", measured.per_second);
         self.measurements.push(Measurement { what: what.to_owned(), clients, measured });
     }
 
     /// Takes what is worth telling, and says it.
     pub(crate) fn note(&mut self, note: String) {
-        eprintln!("{}", label(&note));
+        eprintln!("{note}");
         self.notes.push(note);
     }
 
@@ -178,7 +180,7 @@ pub(crate) fn table(results: &Results) -> String {
     if results.no_fastest {
         text.push("no order asked for the fastest option".to_owned());
     }
-    text.extend(results.notes.iter().map(|note| label(note)));
+    text.extend(results.notes.iter().cloned());
     text.extend(results.targets.iter().map(Outcome::to_string));
     text.join("\n")
 }
@@ -204,7 +206,7 @@ fn measurements(results: &Results) -> String {
             if each.is_empty() { "0".to_owned() } else { each.join(", ") }
         };
         table.add_row([
-            label(what),
+            what.clone(),
             clients.to_string(),
             format!("{:.0}", m.per_second),
             format!("{:.2}", m.p50_ms),

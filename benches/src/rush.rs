@@ -1,6 +1,6 @@
 //! Rush orders: the latency of bookings that can meet their deadline only if other work moves.
 
-use crate::args::Args;
+use crate::args::Setup;
 use crate::report::{Results, median, p99};
 use crate::stage::Stage;
 use crate::targets;
@@ -24,7 +24,7 @@ const SEARCH_BEGINS: Duration = Duration::from_millis(10);
 /// Fills the first days of the pool with work that can wait, then books `count` rush orders one after another.
 pub(crate) async fn run(
     stage: &Stage,
-    args: &Args,
+    args: &Setup,
     count: usize,
     results: &mut Results,
 ) -> anyhow::Result<()> {

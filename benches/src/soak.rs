@@ -1,6 +1,6 @@
 //! Soak workload: sustained load, to detect memory growth.
 
-use crate::args::Args;
+use crate::args::Length;
 use crate::calls::{self, PEAK_CLIENTS};
 use crate::pace::{Pace, drive};
 use crate::report::{Results, median};
@@ -16,13 +16,13 @@ const LOOK: Duration = Duration::from_secs(60);
 /// Offers so many minutes of load, and looks at the nodes every minute.
 pub(crate) async fn run(
     stage: &Stage,
-    args: &Args,
+    length: Length,
     minutes: u64,
     results: &mut Results,
 ) -> anyhow::Result<()> {
     stage.forget_soon().await?;
     stage.forget_what_is_over().await?;
-    let peak = calls::peak(stage, args, results).await?;
+    let peak = calls::peak(stage, length, results).await?;
     // Each is cancelled, which is a write, too.
     let pace = Pace { rate: Some(peak * SHARE / 2.0), measured: LOOK };
     let buyers = stage.buyers(PEAK_CLIENTS)?;

@@ -1,6 +1,6 @@
 //! Benchmark setup: the cluster, the alliance and the clients.
 
-use crate::args::{Args, Solver};
+use crate::args::{Setup, Solver};
 use crate::buyer::Buyer;
 use crate::overtime;
 use anyhow::{Context as _, ensure};
@@ -31,7 +31,7 @@ pub(crate) struct Stage {
     /// Its clock.
     pub(crate) clock: AllianceClock,
     /// The cluster, unless another was pointed to.
-    pub(crate) own: Option<Cluster>,
+    own: Option<Cluster>,
     endpoints: Vec<String>,
     /// Where the leader is in the endpoints, as it was at the start.
     leader: usize,
@@ -45,25 +45,41 @@ pub(crate) struct Stage {
 }
 
 impl Stage {
-    /// Starts or finds a cluster, and sets the alliance up in it.
-    pub(crate) async fn set_up(args: &Args) -> anyhow::Result<Self> {
-        let clock = match args.scale {
+    /// Starts a cluster, and sets the alliance up in it.
+    pub(crate) async fn set_up(args: &Setup) -> anyhow::Result<Self> {
+        Self::at_speed(1, args).await
+    }
+
+    /// The same with a clock that runs `scale` times faster than real time.
+    pub(crate) async fn at_speed(scale: i64, args: &Setup) -> anyhow::Result<Self> {
+        let clock = match scale {
             1 => AllianceClock::wall(),
             scale => AllianceClock { epoch_ms: wall_ms(), scale },
         };
-        let start_s = (wall_ms() / 1000).div_euclid(60) * 60;
-        let blueprint =
-            Blueprint { seed: args.seed, machines: args.machines, start_s, days: DAYS, own_permille: 0 };
-        Self::with(args, Alliance::new(blueprint), clock).await
+        Self::with(args, standard_alliance(args), clock).await
     }
 
     /// The same with a given alliance and clock.
-    pub(crate) async fn with(args: &Args, alliance: Alliance, clock: AllianceClock) -> anyhow::Result<Self> {
+    pub(crate) async fn with(args: &Setup, alliance: Alliance, clock: AllianceClock) -> anyhow::Result<Self> {
+        Self::open(&[], args, alliance, clock).await
+    }
+
+    /// Uses the cluster at `endpoints`, or starts one if there are none.
+    pub(crate) async fn at(endpoints: &[String], args: &Setup) -> anyhow::Result<Self> {
+        Self::open(endpoints, args, standard_alliance(args), AllianceClock::wall()).await
+    }
+
+    async fn open(
+        endpoints: &[String],
+        args: &Setup,
+        alliance: Alliance,
+        clock: AllianceClock,
+    ) -> anyhow::Result<Self> {
         let mut stage = Self {
             alliance,
             clock,
             own: None,
-            endpoints: args.endpoints.clone(),
+            endpoints: endpoints.to_vec(),
             leader: 0,
             spread: args.spread,
             operations: args.operations,
@@ -71,9 +87,10 @@ impl Stage {
             asks_for_fastest: !args.no_fastest,
             temporary: None,
         };
-        if args.endpoints.is_empty() {
+        if endpoints.is_empty() {
             stage.start_own(args).await?;
         }
+
         let operator = stage.client("operator:load", 0)?;
         let counts = operator.get_status(GetStatusRequest {}).await?.counts.unwrap_or_default();
         if counts.machines == 0 {
@@ -84,12 +101,8 @@ impl Stage {
             let sign_in = async |member: &str| stage.client(&format!("member:{member}"), 0);
             let planners = everyday::set_up(&operator, sign_in, &stage.alliance).await?;
             eprintln!("the plants have {} own orders", planners.first_orders());
-        } else if args.preset {
-            setup::wait_for_format(&operator, LEADER_WAIT).await?;
-            setup::apply_preset(&operator).await.context("applying the recommended preset")?;
         }
         if args.offer_overtime {
-            setup::wait_for_format(&operator, LEADER_WAIT).await?;
             for offer in overtime::offers(&stage.alliance) {
                 let request = CreateOfferRequest { offer: Some(offer), ..Default::default() };
                 operator.create_offer(request).await.context("offering overtime")?;
@@ -98,7 +111,7 @@ impl Stage {
         Ok(stage)
     }
 
-    async fn start_own(&mut self, args: &Args) -> anyhow::Result<()> {
+    async fn start_own(&mut self, args: &Setup) -> anyhow::Result<()> {
         let bin_dir = std::env::current_exe()?.parent().context("the folder of this binary")?.to_owned();
         let data_dir = match &args.data {
             Some(folder) => folder.clone(),
@@ -116,7 +129,6 @@ impl Stage {
         }
         options.log.clone_from(&args.log);
         options.clock = self.clock;
-        options.web = args.long_lists.is_some();
         options.begins = args.coordinator.clone().map_or(Version::Present, Version::Binary);
         let mut cluster = Cluster::start(options)?;
         self.leader = cluster.wait_for_leader(LEADER_WAIT).await?;
@@ -140,7 +152,6 @@ impl Stage {
     /// And what is over is known for a minute: over the minutes of a measurement as much comes as goes.
     pub(crate) async fn forget_what_is_over(&self) -> anyhow::Result<()> {
         let operator = self.client("operator:load", 0)?;
-        setup::wait_for_format(&operator, LEADER_WAIT).await?;
         Ok(setup::change_policy(&operator, |policy| Policy { history_keep_s: KEPT_S, ..policy }).await?)
     }
 
@@ -216,7 +227,7 @@ impl Stage {
 
     /// The resident memory of each coordinator that was started here, bytes.
     pub(crate) fn resident_bytes(&self) -> Vec<u64> {
-        self.process_ids().filter_map(|process| memory_bytes(process, "VmRSS:")).collect()
+        self.process_ids().filter_map(resident_bytes).collect()
     }
 
     /// Stops what was started.
@@ -231,9 +242,19 @@ impl Stage {
     }
 }
 
-/// A memory figure of a process, such as `VmRSS:`.
-pub(crate) fn memory_bytes(process: u32, name: &str) -> Option<u64> {
+fn standard_alliance(args: &Setup) -> Alliance {
+    let start_s = (wall_ms() / 1000).div_euclid(60) * 60;
+    Alliance::new(Blueprint {
+        seed: args.seed,
+        machines: args.machines,
+        start_s,
+        days: DAYS,
+        own_permille: 0,
+    })
+}
+
+fn resident_bytes(process: u32) -> Option<u64> {
     let text = std::fs::read_to_string(format!("/proc/{process}/status")).ok()?;
-    let kib = text.lines().find_map(|line| line.strip_prefix(name))?;
+    let kib = text.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
     kib.trim().trim_end_matches(" kB").parse::<u64>().ok().map(|kib| kib << 10)
 }

@@ -4,10 +4,7 @@
 
 use anyhow::Context as _;
 use millpool_alliance::command::{Event, Happening};
-use millpool_alliance::documents::Extension;
-use millpool_alliance::fulfilment::{
-    Act, Action, Fulfil, Handover, OrderOptions, PolicyChange, PolicyExtension, Rules, Traveller,
-};
+use millpool_alliance::fulfilment::{Act, Action, Handover, OrderOptions, Rules, Traveller};
 use millpool_alliance::ledger::{Billing, Key, Month};
 use millpool_alliance::overtime::{Claim, OvertimeTerms};
 use millpool_alliance::registry::MachineClass::Mill;
@@ -18,7 +15,7 @@ use millpool_alliance::zone::ZoneOffsets;
 use millpool_alliance::{
     BookingId, Command, Entry, Format, Order, PlantId, PrincipalId, Reply, State, Terms, Window,
 };
-use millpool_scheduler_consensus::{Taken, archive, backup_file};
+use millpool_scheduler_consensus::{ExportedState, archive, backup_file};
 use millpool_scheduler_store::records::segment;
 use millpool_scheduler_store::replica::Replica;
 use std::path::Path;
@@ -49,7 +46,7 @@ fn price_list(plant: &str) -> Command {
     let rate = |name: &str| SupplyRate { name: name.into(), fen_per_kg: 3000, ..Default::default() };
     let list = PriceList { materials: vec![rate("steel")], delivery: Some(rate("")), ..Default::default() };
 
-    Command::carrying(Extension::PutPrices(PlantPrices { plant: PlantId::trusted(plant), list }.into()))
+    Command::PutPrices(PlantPrices { plant: PlantId::trusted(plant), list }.into())
 }
 
 fn finished_part(due: i64) -> Order {
@@ -65,10 +62,7 @@ fn booking_id(number: i64) -> BookingId {
 }
 
 fn step(number: i64, action: Action, subject: u32, amount_fen: i64) -> Command {
-    // The operator takes every step, and a remark on each would exceed its quota of messages.
-    let text = if action == Action::Counter { "fixture" } else { "" };
-    let act = Act { amount_fen, text: text.into(), ..Act::new(booking_id(number), action, subject) };
-    Command::Fulfil(Fulfil::Act(act, Default::default()).into())
+    Command::act(Act { amount_fen, ..Act::new(booking_id(number), action, subject) })
 }
 
 impl History {
@@ -111,8 +105,7 @@ impl History {
         let mut policy = sample::policy();
         (policy.commercial.terms.fee_bp, policy.commercial.terms.vat_bp) = (500, 1300);
         policy.fulfilment = Some(Rules { learn_times: false, ..Rules::recommended() }.into());
-        let change = PolicyChange { policy, extension: PolicyExtension::recommended(), expected_revision: 0 };
-        self.apply(Command::of_policy_change(change))?;
+        self.apply(Command::PutPolicy { policy, expected_revision: self.state.policy().revision })?;
 
         for id in (0..MEMBERS).map(name) {
             self.apply(Command::PutMember { member: sample::member(&id), expected_revision: 0 })?;
@@ -191,7 +184,14 @@ impl History {
 
     fn fix_price(&mut self, number: i64) -> anyhow::Result<()> {
         let job = self.traveller(number)?.jobs[0].id;
-        self.apply(step(number, Action::Counter, job, 5000).at_price(20_000))?;
+        let counter = Act {
+            amount_fen: 5000,
+            fen_per_piece: 20_000,
+            text: "fixture".into(),
+            ..Act::new(booking_id(number), Action::Counter, job)
+        };
+
+        self.apply(Command::act(counter))?;
         self.apply(step(number, Action::ApproveCounter, job, 25_000)).map(drop)
     }
 
@@ -204,7 +204,7 @@ impl History {
         let plant = PlantId::trusted(&outbox);
         let seq = self.state.agents().get(&plant).map_or(0, |agent| agent.applied_seq) + 1;
         let events = vec![Event { seq, at: self.now, machine: sample::machine_id(&name(machine)), what }];
-        let reply = self.apply(Command::Report { plant, outbox, events })?;
+        let reply = self.apply(Command::Report { plant, outbox, events, sources: Vec::new() })?;
         anyhow::ensure!(reply == Reply::Applied(seq, Vec::new()), "a report was refused: {reply:?}");
         Ok(())
     }
@@ -213,7 +213,7 @@ impl History {
     pub(super) fn write(self, full: &Path, bare: &Path) -> std::io::Result<()> {
         let without = State::from_image(Image { ledger: Default::default(), ..self.state.image() });
         for (file, state, segments) in [(full, self.state, &self.segments[..]), (bare, without, &[][..])] {
-            let taken = Taken {
+            let taken = ExportedState {
                 cluster_id: "past".into(),
                 revision: state.revision(),
                 term: 1,

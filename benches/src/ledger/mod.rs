@@ -6,7 +6,7 @@
 
 mod history;
 
-use crate::args::Args;
+use crate::args::Ledger;
 use crate::pace::Pace;
 use crate::report::Results;
 use crate::stage::Stage;
@@ -24,12 +24,8 @@ const PATIENCE: Duration = Duration::from_secs(600);
 /// Clients that book while the month closes.
 const CLIENTS: usize = 16;
 
-pub(crate) async fn run(
-    stage: &mut Stage,
-    args: &Args,
-    bookings: i64,
-    results: &mut Results,
-) -> anyhow::Result<()> {
+pub(crate) async fn run(stage: &mut Stage, args: &Ledger, results: &mut Results) -> anyhow::Result<()> {
+    let bookings = args.bookings;
     let (full, bare) = (stage.folder()?.join("full.backup"), stage.folder()?.join("bare.backup"));
     eprintln!("making a year of {bookings} bookings");
     let end = stage.alliance.blueprint.start_s;
@@ -58,7 +54,7 @@ pub(crate) async fn run(
     results.note(format!("two nodes joined in {:.1?}", began.elapsed()));
     millpool_demo::setup::create(&operator, &stage.alliance).await?;
 
-    let pace = Pace::of(args).at(args.booking_rate.into());
+    let pace = Pace::of(args.length).at(args.booking_rate.into());
     results.add(&pace.name("book"), CLIENTS, &calls::book(stage, pace, CLIENTS).await?);
     let close = async {
         tokio::time::sleep(pace.lasts() - pace.measured * 3 / 4).await;
@@ -90,8 +86,8 @@ async fn restore(cluster: &mut Cluster, name: &str, backup: &Path) -> anyhow::Re
 }
 
 /// The first node's memory after a rest.
-async fn resident_mb(stage: &Stage, args: &Args) -> anyhow::Result<f64> {
-    tokio::time::sleep(Duration::from_secs(args.seconds)).await;
+async fn resident_mb(stage: &Stage, args: &Ledger) -> anyhow::Result<f64> {
+    tokio::time::sleep(Duration::from_secs(args.length.seconds)).await;
     Ok(*stage.resident_bytes().first().context("reading a node's memory")? as f64 / 1e6)
 }
 

@@ -35,11 +35,12 @@ mod time_errors;
 mod turns;
 mod work;
 
-use crate::args::Args;
+use crate::args::Replay;
 use anyhow::{Context as _, anyhow};
 use scenario::Scenario;
 use serde::Serialize;
 use simulation::Policy;
+use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
 
@@ -88,14 +89,14 @@ impl Level {
 }
 
 /// Simulates every demand, prints the table, and writes the chart if one is asked for.
-pub(crate) fn run(args: &Args, weeks: i64) -> anyhow::Result<Vec<Level>> {
-    let levels = all_levels(args, weeks)?;
+pub(crate) fn run(args: &Replay, chart: Option<&Path>) -> anyhow::Result<Vec<Level>> {
+    let levels = all_levels(args)?;
     let title = format!(
-        "Simulation: {weeks}-week replay of 23 members with {} machines and {:.0} % own work",
-        args.machines, levels[0].own_work
+        "Simulation: {}-week replay of 23 members with {} machines and {:.0} % own work",
+        args.weeks, args.machines, levels[0].own_work
     );
     args.destination.print(format!("{title}\n{}", summary::table(&levels)));
-    if let Some(file) = &args.chart {
+    if let Some(file) = chart {
         std::fs::write(file, chart::svg(&title, &levels))
             .with_context(|| format!("--chart {}", file.display()))?;
     }
@@ -103,12 +104,11 @@ pub(crate) fn run(args: &Args, weeks: i64) -> anyhow::Result<Vec<Level>> {
 }
 
 /// One level per core at a time. The highest demand takes longest, so it starts first.
-fn all_levels(args: &Args, weeks: i64) -> anyhow::Result<Vec<Level>> {
+fn all_levels(args: &Replay) -> anyhow::Result<Vec<Level>> {
     let demands = Mutex::new(std::collections::BTreeSet::from_iter(&args.demand));
     let next = || demands.lock().unwrap_or_else(PoisonError::into_inner).pop_last();
-    let work = || {
-        std::iter::from_fn(next).map(|demand| level(args, weeks, *demand)).collect::<anyhow::Result<Vec<_>>>()
-    };
+    let work =
+        || std::iter::from_fn(next).map(|demand| level(args, *demand)).collect::<anyhow::Result<Vec<_>>>();
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     std::thread::scope(|scope| {
         let workers: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
@@ -121,10 +121,10 @@ fn all_levels(args: &Args, weeks: i64) -> anyhow::Result<Vec<Level>> {
     })
 }
 
-fn level(args: &Args, weeks: i64, demand: u32) -> anyhow::Result<Level> {
+fn level(args: &Replay, demand: u32) -> anyhow::Result<Level> {
     let began = Instant::now();
     let done = |series: &str| eprintln!("demand {demand} %, {:.0?}: {series}", began.elapsed());
-    let mut scenario = Scenario::new(args.seed, args.machines, weeks, demand)?;
+    let mut scenario = Scenario::new(args.seed, args.machines, args.weeks, demand)?;
     if let Some(days) = args.breakdown_days {
         scenario.redraw_breakdowns(days);
     }

@@ -45,7 +45,7 @@ pub(super) fn enter(scenario: &Scenario, state: &mut State, jobs: Range<usize>) 
         let request = OwnRequest { member: first.member.clone(), change, take_back: true, replans: true };
         let edit = own::plan(state, &request, EFFORT, &Control::default())?.edit;
         moves = edit.pool_moves();
-        edit.into_parts().into_iter().map(Command::of_own_edit).collect()
+        edit.into_parts().into_iter().map(|part| Command::OwnEdit(part.into())).collect()
     };
     let mut disturbed = 0;
     for command in commands {
@@ -95,7 +95,7 @@ impl Repairs {
         self.0.insert(member.clone(), (state.revision(), at));
         let Some(edit) = own::repair(&state.as_of(at), member, EFFORT) else { return Ok(Vec::new()) };
         let moves = edit.pool_moves();
-        apply(state, at, Command::of_own_edit(edit))?;
+        apply(state, at, Command::OwnEdit(edit.into()))?;
         Ok(moves)
     }
 }

@@ -367,7 +367,7 @@ impl<'a> Simulation<'a> {
             Policy::Millpool { .. } => wanted.balanced_command(&self.state, &self.pool),
         };
         let Ok(command) = command else { return Ok(()) };
-        if let Command::Arrange { layout, .. } = command.without_overtime() {
+        if let Command::Arrange { layout, .. } = command.base() {
             self.note_plants(&layout.moves);
         }
 

@@ -1,18 +1,18 @@
 //! The load generator's runs in miniature, each against a cluster of its own: a new rule of the coordinator must not leave a figure
 //! without the command that repeats it. Nothing is timed here, so a target may be missed.
 //!
-//! Not here, as they take half a minute at the least: `--beside`, `--overload`, `--year` and `--soak`.
+//! Not here, as they take half a minute at the least: `beside`, `overload` and `soak`.
 
 #![allow(clippy::unwrap_used)]
 
 use std::process::Command;
 
 /// Runs it to its end, where it has to tell of something.
-fn tells(flags: &str, expected: &str) {
+fn tells(line: &str, expected: &str) {
     let mut load = Command::new(env!("CARGO_BIN_EXE_millpool-load"));
     // At idle priority, the optimiser would wait for the other tests.
     load.env("MILLPOOL_SOLVER_PRIORITY", "normal");
-    let ended = load.args(["--seconds", "1", "--solver", "off"]).args(flags.split(' ')).output().unwrap();
+    let ended = load.args(line.split(' ')).output().unwrap();
     let (table, said) = (String::from_utf8_lossy(&ended.stdout), String::from_utf8_lossy(&ended.stderr));
     assert!(matches!(ended.status.code(), Some(0 | 1)), "{}: {said}", ended.status);
     assert!(table.contains(expected), "{table}");
@@ -50,7 +50,7 @@ fn a_cluster_is_measured_as_json() {
 
 #[test]
 fn bookings_are_watched_quoted_and_read() {
-    tells("--clients 2 --rate 50", "booking response to watch event");
+    tells("cluster --clients 2 --rate 50 --seconds 1 --solver off", "booking response to watch event");
 }
 
 #[test]
@@ -64,48 +64,36 @@ fn everyday_orders_are_booked_among_own_orders() {
 
 #[test]
 fn more_plants_report_than_one_member_may_have() {
-    tells("--agents 101", "all of them applied");
+    tells("agents 101 --seconds 1 --solver off", "all of them applied");
 }
 
 #[test]
 fn a_year_is_settled() {
-    tells("--ledger 1000", "closing a month");
+    tells("ledger 1000 --seconds 1 --solver off", "closing a month");
 }
 
 #[test]
 fn a_list_is_booked() {
-    tells("--list 20 --machines 23", "20 orders, shuffled");
-}
-
-#[test]
-fn baskets_are_priced() {
-    tells("--baskets 2 --machines 23", "2 baskets of 10 parts");
-}
-
-#[test]
-fn long_lists_are_refused() {
-    tells("--long-lists 10001", "refusing BlockTime, machines, JSON");
-}
-
-#[test]
-fn drawings_are_uploaded_to_each_node() {
-    tells("--drawing 1", "1 MB acknowledged by each node");
+    tells("list 20 --machines 23 --solver off", "20 orders, shuffled");
 }
 
 #[test]
 fn a_machine_fails() {
-    tells("--failures 1", "machine failure to dispatch lists");
+    tells("failures 1 --solver off", "machine failure to dispatch lists");
 }
 
 #[test]
 fn a_leader_is_killed() {
-    tells("--kills 1", "1 leaders killed");
+    tells("kills 1 --solver off", "1 leaders killed");
 }
 
 /// The export of this many orders takes several messages.
 #[test]
 fn the_live_problem_is_exported_and_solved_offline() {
-    tells("--live 5 --backlog 250 --offline-seconds 1", "live plan cost above the offline search's");
+    tells(
+        "live 5 --backlog 250 --seconds 1 --offline-seconds 1 --solver off",
+        "live plan cost above the offline search's",
+    );
 }
 
 #[test]
@@ -114,7 +102,7 @@ fn a_replay_repeats_and_stays_within_its_bounds() {
     let (json, chart) = (folder.join("replay.json"), folder.join("replay.svg"));
     let [first, second] = [(); 2].map(|()| {
         let mut load = Command::new(env!("CARGO_BIN_EXE_millpool-load"));
-        load.args("--replay 1 --machines 23 --demand 25 --effort 100".split(' '));
+        load.args("replay 1 --machines 23 --demand 25 --effort 100".split(' '));
         let ended = load.arg("--json").arg(&json).arg("--chart").arg(&chart).output().unwrap();
         assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
         serde_json::from_slice::<serde_json::Value>(&std::fs::read(&json).unwrap()).unwrap()
@@ -137,7 +125,7 @@ fn a_replay_repeats_and_stays_within_its_bounds() {
 fn wrong_times_break_flat_promises_and_reserves_keep_more() {
     let json = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("promises.json");
     let mut load = Command::new(env!("CARGO_BIN_EXE_millpool-load"));
-    load.args("--replay 1 --machines 23 --demand 25 --effort 20 --round-hours 12 --prove-every 0".split(' '));
+    load.args("promises 1 --machines 23 --demand 25 --effort 20 --round-hours 12 --prove-every 0".split(' '));
     load.args("--conditions exact,shop --policies first-come,millpool --json".split(' '));
     let ended = load.arg(&json).output().unwrap();
     assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
@@ -152,7 +140,7 @@ fn wrong_times_break_flat_promises_and_reserves_keep_more() {
 fn disturbed_replay(file: &str, flags: &str) -> Vec<serde_json::Value> {
     let json = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(file);
     let mut load = Command::new(env!("CARGO_BIN_EXE_millpool-load"));
-    load.args("--replay 1 --machines 23 --effort 20 --round-hours 12 --prove-every 0".split(' '));
+    load.args("promises 1 --machines 23 --effort 20 --round-hours 12 --prove-every 0".split(' '));
     load.args("--conditions student-t --breakdown-days 5".split(' ')).args(flags.split(' '));
     let ended = load.arg("--json").arg(&json).output().unwrap();
     assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
@@ -181,12 +169,7 @@ fn own_orders_continue_through_breakdowns_and_overtime() {
 
 #[test]
 fn orders_are_quoted_with_overtime_on_offer() {
-    tells("--clients 1 --machines 23 --offer-overtime", "quote");
-}
-
-#[test]
-fn todo_lists_are_read() {
-    tells("--todo 30", "30 open bookings, 30 lines for the buyer");
+    tells("cluster --clients 1 --machines 23 --offer-overtime --seconds 1 --solver off", "quote");
 }
 
 /// The replay itself fails if a machine does two jobs at once, or if the state machine refuses one of the planner's commands.
@@ -194,7 +177,7 @@ fn todo_lists_are_read() {
 fn own_orders_take_back_less_time_than_blocks_and_stay_on_time() {
     let json = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("own-work.json");
     let mut load = Command::new(env!("CARGO_BIN_EXE_millpool-load"));
-    load.args("--replay 1 --machines 23 --demand 15 --effort 20 --round-hours 12 --prove-every 0".split(' '));
+    load.args("promises 1 --machines 23 --demand 15 --effort 20 --round-hours 12 --prove-every 0".split(' '));
     load.args("--conditions errors --policies millpool --own-work blocks,orders --json".split(' '));
     let ended = load.arg(&json).output().unwrap();
     assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
@@ -207,5 +190,5 @@ fn own_orders_take_back_less_time_than_blocks_and_stay_on_time() {
 
 #[test]
 fn a_large_plant_plans_its_own_orders() {
-    tells("--own-orders 20 --machines 23", "quote among 200 own operations");
+    tells("own-orders 20 --machines 23", "quote among 200 own operations");
 }

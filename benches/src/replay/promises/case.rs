@@ -1,12 +1,12 @@
 //! What a row simulates: a setting, which gives the scenario, and a policy.
 
-use crate::args::{Args, Condition, Contender, DueDates, OwnWork, PaidOvertime, Reports};
+use crate::args::{Condition, Contender, DueDates, OwnWork, PaidOvertime, Promises, Reports};
 use crate::direct::apply;
 use crate::replay::scenario::Scenario;
 use crate::replay::simulation::{Policy, Simulation};
 use crate::replay::time_errors::TimeErrors;
 use crate::replay::{due_dates, reality};
-use millpool_alliance::fulfilment::{PolicyChange, PolicyExtension, Rules};
+use millpool_alliance::fulfilment::Rules;
 use millpool_alliance::{Command, Refusal};
 use millpool_demo::alliance::DAY_S;
 use serde::Serialize;
@@ -38,13 +38,13 @@ pub(super) struct Case {
 impl Setting {
     pub(super) fn scenario(
         self,
-        args: &Args,
-        weeks: i64,
+        args: &Promises,
         errors: &TimeErrors,
         seed: u64,
     ) -> Result<Scenario, Refusal> {
-        let mut scenario = Scenario::new(seed, args.machines, args.promises.warm_up + weeks, self.demand)?;
-        scenario.measured.start += 7 * args.promises.warm_up * DAY_S;
+        let mut scenario =
+            Scenario::new(seed, args.replay.machines, args.warm_up + args.replay.weeks, self.demand)?;
+        scenario.measured.start += 7 * args.warm_up * DAY_S;
         scenario.redraw_breakdowns(self.breakdown_days);
         scenario.free_overrun_s = 3600 * i64::from(self.overtime_hours);
         scenario.reports = self.reports;
@@ -66,48 +66,45 @@ impl Case {
     /// The simulation before its first event.
     pub(super) fn simulation<'a>(
         self,
-        args: &Args,
+        args: &Promises,
         scenario: &'a Scenario,
     ) -> Result<Simulation<'a>, Refusal> {
         let (mut state, rules) = (scenario.empty.clone(), self.rules(args));
-        let mut extension = PolicyExtension::recommended();
-        extension.adaptive_reserves = rules.service_level_bp > 0 && self.policy != Contender::NonAdaptive;
         let mut policy = state.policy().clone();
         policy.fulfilment = Some(rules.into());
         if let Some(minutes) = self.reserve_minutes {
             policy.promise_slack_s = 60 * i64::from(minutes);
         }
-        let change = PolicyChange { expected_revision: policy.revision, policy, extension };
-        apply(&mut state, scenario.empty.now(), Command::of_policy_change(change))?;
+
+        let command = Command::PutPolicy { expected_revision: policy.revision, policy };
+        apply(&mut state, scenario.empty.now(), command)?;
         Ok(Simulation::new(scenario, state, self.planning(args)))
     }
 
-    fn rules(self, args: &Args) -> Rules {
+    fn rules(self, args: &Promises) -> Rules {
         let preset = Rules::recommended();
-        let plant_change_fen = args.promises.plant_change.unwrap_or(preset.plant_change_fen);
+        let plant_change_fen = args.plant_change.unwrap_or(preset.plant_change_fen);
 
         match self.policy {
             Contender::FirstCome | Contender::Matched | Contender::Flat => {
                 Rules { service_level_bp: 0, plant_change_fen, learn_times: false, ..preset }
             }
-            Contender::Reserves | Contender::Search | Contender::Millpool | Contender::NonAdaptive => Rules {
-                service_level_bp: args.promises.service_level.unwrap_or(preset.service_level_bp),
+            Contender::Reserves | Contender::Search | Contender::Millpool => Rules {
+                service_level_bp: args.service_level.unwrap_or(preset.service_level_bp),
                 plant_change_fen,
                 ..preset
             },
         }
     }
 
-    fn planning(self, args: &Args) -> Policy {
+    fn planning(self, args: &Promises) -> Policy {
         match self.policy {
             Contender::FirstCome | Contender::Matched | Contender::Reserves => Policy::FirstCome,
-            Contender::Flat | Contender::Search | Contender::Millpool | Contender::NonAdaptive => {
-                Policy::Millpool {
-                    iterations: args.effort,
-                    prove_every: args.promises.prove_every,
-                    uses_milp: self.policy != Contender::Search,
-                }
-            }
+            Contender::Flat | Contender::Search | Contender::Millpool => Policy::Millpool {
+                iterations: args.replay.effort,
+                prove_every: args.prove_every,
+                uses_milp: self.policy != Contender::Search,
+            },
         }
     }
 }

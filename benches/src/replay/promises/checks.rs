@@ -2,16 +2,16 @@
 
 use super::case::Setting;
 use super::row::Row;
-use crate::args::{Args, Condition, Contender, DueDates, OwnWork, PaidOvertime, Reports};
+use crate::args::{Condition, Contender, DueDates, OwnWork, PaidOvertime, Promises, Reports};
 use crate::targets::{self, Outcome};
 
 /// The outcomes of one of `rows`.
-pub(super) fn outcomes(args: &Args, row: &Row, rows: &[Row]) -> Vec<Outcome> {
-    let (options, setting, totals) = (&args.promises, row.case.setting, &row.totals);
+pub(super) fn outcomes(args: &Promises, row: &Row, rows: &[Row]) -> Vec<Outcome> {
+    let (setting, totals) = (row.case.setting, &row.totals);
     let is_preset =
-        row.case.policy == Contender::Millpool && options.service_level.or(options.plant_change).is_none();
-    let is_full_size = args.machines == 60 && options.seeds >= 5 && totals.orders > 0;
-    if !is_preset || !is_full_size || options.time_error != 30 {
+        row.case.policy == Contender::Millpool && args.service_level.or(args.plant_change).is_none();
+    let is_full_size = args.replay.machines == 60 && args.seeds >= 5 && totals.orders > 0;
+    if !is_preset || !is_full_size || args.time_error != 30 {
         return Vec::new();
     }
     let is_main = (setting.demand, setting.breakdown_days, setting.own_work) == (40, 21, OwnWork::Orders)

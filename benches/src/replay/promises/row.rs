@@ -38,7 +38,6 @@ pub(crate) struct Row {
     pub(super) totals: Totals,
     /// Wall-clock time for all seeds, with any calibration.
     pub(super) elapsed_s: f64,
-    #[serde(rename = "marks")]
     pub(crate) targets: Vec<Outcome>,
 }
 

@@ -87,9 +87,7 @@ pub(super) struct Totals {
     bought_overtime: Overtime,
     /// Overtime that repairs added.
     rescue_overtime: Overtime,
-    /// Always 0, because a refusal fails the replay. Released readers expect the field.
-    refused_purchases: usize,
-    /// At the end of each run; empty without adaptive reserves.
+    /// At the end of each run; empty without learned risks.
     correction_permille_by_seed: Vec<f64>,
     #[serde(skip)]
     pub(super) dates: Vec<Dates>,
