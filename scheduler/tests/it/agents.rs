@@ -328,6 +328,7 @@ async fn a_node_that_leads_again_does_not_miss_whom_it_missed_before() {
 async fn events_are_applied_once_and_in_order() {
     let cluster = Cluster::simulated(1).await;
     found_alliance(&cluster.operator(0)).await;
+    believe_quick_finishes(&cluster.operator(0)).await;
     let bo = cluster.client(0, "buyer:bo");
     let mut wanted = order(vec![operation("a", 60)]);
     wanted.excluded_plants = vec!["p-2".into()];
@@ -503,6 +504,7 @@ async fn a_slow_agent_that_acknowledges_nothing_skips_to_the_newest_list() {
 async fn a_plant_is_told_how_many_pieces_come_to_it_and_what_its_machines_draw() {
     let cluster = Cluster::simulated(1).await;
     found_alliance(&cluster.operator(0)).await;
+    believe_quick_finishes(&cluster.operator(0)).await;
     let mut wanted = order(vec![operation("a", 3), operation("b", 3)]);
     (wanted.quantity, wanted.excluded_plants) = (20, vec!["p-2".into()]);
     let booking = cluster.client(0, "buyer:bo").book(wanted).await;
@@ -631,6 +633,7 @@ async fn the_next_leader_repeats_refusals_and_shows_the_source_of_a_count() {
     let mut cluster = Cluster::simulated(3).await;
     let leader = cluster.leader().await;
     found_alliance(&cluster.operator(leader)).await;
+    believe_quick_finishes(&cluster.operator(leader)).await;
     let booking = cluster.client(leader, "buyer:bo").book(order(vec![operation("a", 60)])).await;
     let v1::Assignment { machine_id, plant_id, .. } = &booking.assignments[0];
     let token = format!("agent:{plant_id}");

@@ -562,7 +562,7 @@ fn sub_lots_rush_orders_and_amendments_keep_every_rule() {
 
 /// Reviews, declines and material restrict the plan, and all of it survives the log and a snapshot.
 #[test]
-fn plans_are_accepted_under_the_fulfilment_rules() {
+fn plans_are_accepted_with_reviews_declines_and_material() {
     use millpool_scheduler_store::wire::{command, snapshot};
     let (mut repaired, mut moved) = (0, 0);
     for mut planned in seeds().into_iter().map(Planned::new).filter(|planned| planned.world.has_real_routes) {

@@ -6,9 +6,7 @@ use millpool_alliance::command::{Event, Happening, Left};
 use millpool_alliance::details::{Details, Drawing};
 use millpool_alliance::documents::{Document, DocumentKey, DocumentKind};
 use millpool_alliance::fulfilment::slot::ExtendSlot;
-use millpool_alliance::fulfilment::{
-    Act, Action, Arranger, Handover, OrderOptions, PolicyChange, PolicyExtension, Processor, Rules,
-};
+use millpool_alliance::fulfilment::{Act, Action, Arranger, Handover, OrderOptions, Processor, Rules};
 use millpool_alliance::holidays::{Holidays, PutHolidays};
 use millpool_alliance::ledger::{Account, BillingProfile, Month, vat::PutVatProfile};
 use millpool_alliance::line::MachineState;
@@ -473,22 +471,13 @@ fn any_person(r: &mut Rng) -> Person {
     }
 }
 
-/// A step of fulfilment, or a command for the policy, holidays, a VAT rate or a slot's extension.
+/// A step of fulfilment, or a command for holidays, a VAT rate or a slot's extension.
 fn any_commercial_command(r: &mut Rng) -> Command {
-    match r.within(0, 5) {
-        5 => Command::act(Act {
+    match r.within(0, 4) {
+        4 => Command::act(Act {
             fen_per_piece: i64::from(any_u32(r)) + 1,
             ..Act::new(BookingId::numbered(r.next()), Action::Counter, any_u32(r))
         }),
-        4 => {
-            let (policy, expected_revision) = (Default::default(), r.next());
-            let extension = PolicyExtension {
-                fair_outcomes: r.chance(50),
-                adaptive_reserves: r.chance(50),
-                overtime_limit_fen: r.next() as u32,
-            };
-            Command::PolicyChange(PolicyChange { policy, extension, expected_revision }.into())
-        }
         3 => {
             let processor = r.chance(50).then(|| Processor {
                 name: any_text(r),
@@ -596,9 +585,10 @@ pub fn any_command(r: &mut Rng) -> Command {
         6 => Command::PutPolicy {
             policy: Policy {
                 operators_need_totp: r.chance(50),
-                fulfilment: r
-                    .chance(50)
-                    .then(|| Rules { review_s: any_u32(r), ..Rules::recommended() }.into()),
+                fulfilment: r.chance(50).then(|| {
+                    Rules { review_s: any_u32(r), overtime_limit_fen: any_u32(r), ..Rules::recommended() }
+                        .into()
+                }),
                 freeze_s: any_u32(r).into(),
                 lead_s: any_u32(r).into(),
                 promise_slack_s: any_u32(r).into(),

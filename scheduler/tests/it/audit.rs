@@ -5,7 +5,7 @@ use crate::harness::*;
 use crate::http::Http;
 use futures::StreamExt as _;
 use millpool_alliance::ledger::{self, SEGMENT_RECORDS};
-use millpool_alliance::registry::MachineClass::Mill;
+use millpool_alliance::registry::{MachineClass::Mill, Policy};
 use millpool_alliance::{Command, Format, sample};
 use millpool_audit::{Continuity, Signed, hashes, leaf_hash, verify_inclusion};
 use millpool_demo::cluster as demo;
@@ -131,7 +131,7 @@ fn leaves_are_pinned_and_depend_on_the_secret() {
     (alliance.state, alliance.revision) = Default::default();
     for command in [
         Command::RaiseFormat { to: Format::V16 },
-        Command::PutPolicy { policy: sample::policy(), expected_revision: 0 },
+        Command::PutPolicy { policy: Policy { fulfilment: None, ..sample::policy() }, expected_revision: 0 },
         Command::PutMember { member: sample::member("ya"), expected_revision: 0 },
     ] {
         alliance.ok(sample::operator(), command);

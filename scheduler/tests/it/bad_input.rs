@@ -646,7 +646,7 @@ async fn who_takes_no_answer_is_refused_after_a_while_and_nobody_else_is() {
     .await;
 }
 
-/// Its successor may have turned on the rules that the order needs.
+/// Its successor may know a machine for so heavy a part.
 #[tokio::test(start_paused = true)]
 async fn a_leader_without_a_majority_refuses_no_quote_or_basket() {
     let mut cluster = Cluster::simulated(3).await;
@@ -654,15 +654,14 @@ async fn a_leader_without_a_majority_refuses_no_quote_or_basket() {
     let leader = cluster.leader().await;
     let buyer = cluster.client(leader, "buyer:bo");
 
-    let options = Some(v1::OrderOptions { first_article: true, ..Default::default() });
-    let order = Some(v1::Order { options, ..order(vec![operation("a", 60)]) });
+    let order = Some(v1::Order { mass_g: 200_000, ..order(vec![operation("a", 60)]) });
     let codes = async || {
         let mut baskets = v1::quotation_service_client::QuotationServiceClient::new(buyer.line());
         let quote = buyer.booking().quote(v1::QuoteRequest { order: order.clone(), consistency: None }).await;
         let basket = baskets.price_basket(v1::PriceBasketRequest::default()).await;
         [quote.unwrap_err().code(), basket.unwrap_err().code()]
     };
-    assert_eq!(codes().await, [Code::InvalidArgument; 2]);
+    assert_eq!(codes().await, [Code::FailedPrecondition, Code::InvalidArgument]);
 
     cluster.kill((leader + 1) % 3);
     cluster.kill((leader + 2) % 3);

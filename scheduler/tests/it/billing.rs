@@ -18,13 +18,14 @@ pub fn bo() -> Value {
     json!({ "kind": "ACCOUNT_KIND_BUYER", "id": "bo" })
 }
 
-/// Books an hour for `bo` at `acme`, and reports it finished.
+/// Books an hour for `bo` at `acme`, and reports it finished. Without a start, that earns the planned time.
 pub async fn finish_one(cluster: &Cluster) {
     let order = v1::Order { excluded_plants: vec!["p-2".into()], ..order(vec![operation("a", 60)]) };
     let booking = cluster.client(0, "buyer:bo").book(order).await;
     let finished = json!({ "bookingId": booking.id, "piecesGood": 1 });
+    let machine = &booking.assignments[0].machine_id;
     let report =
-        json!({ "requestId": fresh(), "machineId": booking.assignments[0].machine_id, "finished": finished });
+        json!({ "requestId": fresh(), "machineId": machine, "finished": finished, "confirmed": true });
     Http::of(cluster, 0).token("member:acme").rpc("ShopFloorService/ReportWork", report).await.ok();
 }
 

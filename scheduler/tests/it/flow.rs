@@ -527,6 +527,20 @@ async fn an_order_is_made_from_start_to_end() {
     assert_eq!(said(&begun).reason, "WRONG_STATUS", "what has begun is not cancelled");
     agent.report(vec![crate::agents::finished(2, &machine, &booking.id, 0)]).await;
     assert!(agent.applied().await.refused.is_empty());
+
+    // An hour's work cannot be done yet, so the finish is held until the plant confirms it.
+    assert_eq!(bo.get(&booking.id).await.unwrap().status(), BookingStatus::Confirmed);
+    let plant = cluster.client(0, "member:acme").library();
+    let todos = plant.list_todos(Default::default()).await.unwrap().todos;
+    let held = todos.iter().find(|todo| todo.kind() == v1::TodoKind::ConfirmReport).unwrap();
+    let confirmation = v1::ActRequest {
+        booking_id: booking.id.clone(),
+        action: v1::Action::ConfirmReport.into(),
+        subject_id: held.subject_id,
+        ..Default::default()
+    };
+    plant.act(confirmation).await.unwrap();
+
     let done = bo.get(&booking.id).await.unwrap();
     assert_eq!(done.status(), BookingStatus::Completed);
     assert_eq!((done.assignments[0].pieces_good, done.assignments[0].energy_wh), (1, 777));

@@ -2,12 +2,13 @@
 
 mod declines;
 mod events;
+mod holds;
 mod indication;
 mod learning;
 mod outcomes;
 mod parts;
+mod policy;
 mod statements;
-mod untracked;
 
 use crate::harness::*;
 use crate::http::*;
@@ -15,7 +16,7 @@ use serde_json::{Value, json};
 
 const ID: &str = "b000001";
 
-/// Lathes at `acme` (90 CNY an hour) and `gamma`, and a mill at `beta`, under the recommended policy.
+/// Lathes at `acme` (90 CNY an hour) and `gamma`, and a mill at `beta`, with the recommended settings.
 async fn found(cluster: &Cluster, node: usize, gamma_yuan: i64) -> [Http; 5] {
     let mut capacity = cluster.operator(node).capacity();
     for (id, class, yuan) in [("acme", "lathe", 90), ("beta", "mill", 120), ("gamma", "lathe", gamma_yuan)] {
@@ -31,15 +32,25 @@ async fn found(cluster: &Cluster, node: usize, gamma_yuan: i64) -> [Http; 5] {
             .await
             .unwrap();
     }
-    let parties = ["operator", "buyer:bo", "member:acme", "member:beta", "member:gamma"]
-        .map(|token| Http::of(cluster, node).token(token));
-    write(&parties[0], "FulfilmentService/ApplyPreset", json!({ "name": "recommended" })).await.ok();
-    parties
+    ["operator", "buyer:bo", "member:acme", "member:beta", "member:gamma"]
+        .map(|token| Http::of(cluster, node).token(token))
 }
 
 async fn write(party: &Http, rpc: &str, mut request: Value) -> Reply {
     request["requestId"] = fresh().into();
     party.rpc(rpc, request).await
+}
+
+async fn get_policy(operator: &Http) -> Value {
+    operator.rpc("AdminService/GetPolicy", json!({})).await.ok()["policy"].take()
+}
+
+async fn edit_policy(operator: &Http, edit: impl FnOnce(&mut Value)) -> Reply {
+    let mut policy = get_policy(operator).await;
+    edit(&mut policy);
+
+    let request = json!({ "expectedRevision": policy["revision"], "policy": policy });
+    write(operator, "AdminService/PutPolicy", request).await
 }
 
 fn shaft(classes: &[&str]) -> Value {
@@ -291,8 +302,6 @@ async fn the_buyer_is_asked_about_a_dear_stand_in() {
 async fn options_shape_the_quote_and_survive_an_amendment() {
     let cluster = Cluster::start(1).await;
     let [_, buyer, ..] = found(&cluster, 0, 120).await;
-    // An older client's policy keeps the rules.
-    change_policy(&cluster.operator(0), |policy| policy.fulfilment = None).await;
     let mut order = shaft(&["lathe"]);
     let quote = async |order: &Value| {
         buyer.rpc("BookingService/Quote", json!({ "order": order })).await.ok().to_string()

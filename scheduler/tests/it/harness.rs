@@ -618,8 +618,10 @@ pub fn create_offer(offer: v1::Offer) -> v1::CreateOfferRequest {
 }
 
 /// Two members with a plant each, 10 km apart: `mill-1` and `mill-2` in `p-1` of `acme`, `mill-3` in `p-2`
-/// of `beta`. All open from an hour ago for 20 days.
+/// of `beta`. All open from an hour ago for 20 days, with [plain settings](use_plain_settings).
 pub async fn found_alliance(client: &Client) {
+    use_plain_settings(client).await;
+
     let mut capacity = client.capacity();
     for (member, name, east_m) in [("acme", "p-1", 0), ("beta", "p-2", 10_000)] {
         capacity.put_member(put_member(member)).await.unwrap();
@@ -630,6 +632,25 @@ pub async fn found_alliance(client: &Client) {
         let open = offer(&format!("o-{id}"), id, minutes(-60), minutes(20 * 24 * 60));
         capacity.create_offer(create_offer(open)).await.unwrap();
     }
+}
+
+/// Gives the rules settings that keep times exact: a flat reserve, and no learned times, broken setups, assumed power
+/// or bought overtime. The preset restores the recommended ones.
+pub async fn use_plain_settings(client: &Client) {
+    change_policy(client, |policy| {
+        let rules = policy.fulfilment.as_mut().unwrap();
+        rules.service_level_bp = 0;
+        rules.learn_times = false;
+        rules.own_work_breaks_setup = false;
+        rules.assumed_power_w = 0;
+        rules.overtime_limit_fen = Some(0);
+    })
+    .await;
+}
+
+/// Lets an agent finish an operation as soon as it has started it. Otherwise the finish is held as implausible.
+pub async fn believe_quick_finishes(client: &Client) {
+    change_policy(client, |policy| policy.fulfilment.as_mut().unwrap().duration_min_bp = 0).await;
 }
 
 /// Changes the policy.

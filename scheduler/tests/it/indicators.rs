@@ -26,6 +26,7 @@ async fn machines_time_is_counted_shown_to_whom_it_concerns_and_kept() {
     let day_start_s = u32::try_from(minutes(12 * 60) % 86_400).unwrap();
     change_policy(&operator, |policy| policy.day_start_s = day_start_s).await;
     found_alliance(&operator).await;
+    believe_quick_finishes(&operator).await;
     let mut wanted = order(vec![operation("a", 60)]);
     wanted.excluded_plants = vec!["p-2".into()];
     let booking = cluster.client(0, "buyer:bo").book(wanted).await;

@@ -360,8 +360,6 @@ async fn an_early_refusal_says_what_the_rule_says() {
     let cluster = Cluster::start(1).await;
     let operator = cluster.operator(0);
     found_alliance(&operator).await;
-    let preset = v1::ApplyPresetRequest { request_id: fresh(), name: "recommended".into() };
-    send(&cluster, path::ApplyPreset, preset.encode_to_vec()).await.unwrap();
     let current = operator.admin().get_policy(v1::GetPolicyRequest::default()).await.unwrap();
     let current = current.into_inner().policy.unwrap();
     let mut refusals = Vec::new();
@@ -389,8 +387,6 @@ async fn long_lists_that_releases_accepted_are_still_accepted() {
     let cluster = Cluster::start(1).await;
     let operator = cluster.operator(0);
     found_alliance(&operator).await;
-    let current = operator.admin().get_policy(v1::GetPolicyRequest::default()).await.unwrap();
-    let current = current.into_inner().policy.unwrap();
     let same = |text: &str| vec![text.to_owned(); N];
     let long_route = Some(order(vec![operation("a", 1); N]));
     let row = v1::ListedOrder { request_id: fresh(), order: long_route.clone() };
@@ -404,7 +400,6 @@ async fn long_lists_that_releases_accepted_are_still_accepted() {
         ..Default::default()
     };
     let faults = v1::ReportAgentFaultsRequest { plant_id: "p-1".into(), faults: vec![Default::default(); N] };
-    let disabled = v1::FulfilmentRules { webhook_origins: ids(N), ..Default::default() };
     let requests = [
         booking(|order| order.excluded_plants = same("p-2")),
         booking(|order| order.material_ids = ids(N)),
@@ -414,7 +409,6 @@ async fn long_lists_that_releases_accepted_are_still_accepted() {
         lending(|offer| offer.open = vec![soon(); N]),
         calendar(|calendar| calendar.blocks = vec![Default::default(); N]),
         blocking(|request| request.machine_ids = same("mill-2")),
-        policy(&current, |policy| policy.fulfilment = Some(disabled)),
         (path::PlanOrderList, list.encode_to_vec()),
         (path::Explain, v1::ExplainRequest { booking_id, order: long_route }.encode_to_vec()),
         (path::ImportMachines, import.encode_to_vec()),

@@ -88,6 +88,7 @@ impl Scene {
         let mut cluster = Cluster::simulated(nodes).await;
         let leader = cluster.leader().await;
         found_alliance(&cluster.operator(leader)).await;
+        believe_quick_finishes(&cluster.operator(leader)).await;
         let buyer = cluster.client((leader + 1) % nodes, "buyer:bo");
         let booking = buyer.book(order(vec![operation("a", 60)])).await;
         let machine = booking.assignments[0].machine_id.clone();

@@ -206,7 +206,7 @@ async fn a_new_cluster_admits_its_operator_and_a_plant_and_renews_its_certificat
     })
     .await;
     let policy = shell.ok("millpool policy get --json").await;
-    assert!(policy.contains("webhook_origins"), "init turns on the recommended rules: {policy}");
+    assert!(policy.contains("webhook_origins"), "a new alliance has the recommended rules: {policy}");
     let accept = json!({ "invitation": report.trim().rsplit('#').next(), "password": PASSWORD });
     Reply::of(post("auth/accept", accept.clone())).await.ok();
     assert_eq!(Reply::of(post("auth/accept", accept)).await.status, 401);

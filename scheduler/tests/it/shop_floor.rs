@@ -25,8 +25,8 @@ async fn a_plant_reports_by_hand_until_the_booking_is_complete() {
 
     let report = async |who: &Http, id: &str, kind: &str, mut what: Value| {
         what["bookingId"] = "b000001".into();
-        who.rpc("ShopFloorService/ReportWork", json!({ "requestId": id, "machineId": machine, kind: what }))
-            .await
+        let request = json!({ "requestId": id, "machineId": machine, kind: what, "confirmed": true });
+        who.rpc("ShopFloorService/ReportWork", request).await
     };
     assert_eq!(report(&rival, "a", "started", json!({})).await.refusal(), "404 UNKNOWN_ID machine_id");
     for _ in 0..2 {

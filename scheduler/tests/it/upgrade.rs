@@ -143,6 +143,9 @@ async fn a_node_with_format_14_data_raises_the_format_before_it_answers() {
     let listed = eventually("the first answer", list).await.into_inner();
     assert!(listed.bookings.iter().any(|booking| booking.promise.is_some()));
 
+    let policy = operator.library().get_policy(Default::default()).await.unwrap().policy.unwrap();
+    assert_eq!(policy.fulfilment.map(|rules| (rules.enabled, rules.service_level_bp)), Some((true, 9500)));
+
     let status = cluster.status(0).await.unwrap();
     assert_eq!((status.format, u64::from(status.counts.unwrap().bookings)), (newest(), former.bookings));
 

@@ -147,7 +147,7 @@ impl World {
                 g_per_km: r.within(0, 300),
             },
             holds_max_per_buyer: 5,
-            ..Policy::default()
+            ..millpool_alliance::sample::policy()
         }
     }
 

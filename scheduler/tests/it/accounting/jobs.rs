@@ -5,7 +5,7 @@ use super::*;
 const TURNER: &str = "member:beta";
 const SHAFT: &str = "--order @shaft.json --fastest --fix-plants --send-material --handover deliver --contact 采购部 --phone 1 --deliver-to 北门";
 
-/// `b000002` is turned at `beta` and then milled at `acme`, under the preset.
+/// `b000002` is turned at `beta` and then milled at `acme`, with the recommended settings.
 async fn shaft() -> Books {
     let books = Books::open().await;
     shows(
@@ -24,25 +24,6 @@ async fn shaft() -> Books {
         &["Φ60 × 180", "raw material sent by the buyer"],
     );
     books
-}
-
-impl Books {
-    /// Waits for a line on a to-do list, and returns its booking and subject.
-    async fn turn(&self, token: &str, kind: &str) -> String {
-        eventually(kind, || async {
-            let list = self.json(token, "todo").await;
-            let line = list["todos"]
-                .as_array()?
-                .iter()
-                .find(|line| line["kind"] == format!("TODO_KIND_{kind}") && line["is_waiting"] == false)?;
-            Some(format!("{} {}", line["booking_id"].as_str()?, line["subject_id"]))
-        })
-        .await
-    }
-
-    async fn answer(&self, token: &str, kind: &str, action: &str) -> String {
-        self.ok(token, &format!("act {action} {}", self.turn(token, kind).await)).await
-    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

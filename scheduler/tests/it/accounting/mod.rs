@@ -27,7 +27,7 @@ const REFERENCE: &str = "=1+1 <b>法兰</b> ; month:1999-01";
 
 /// An alliance in mid-January 2027, with a fee of 3 % and VAT of 13 %.
 ///
-/// `b000001` is delivered: 450 CNY of work at `acme`, a trip for 65 CNY, and 270 CNY of work at `beta`.
+/// `b000001` is made in the planned time and sent: 450 CNY of work at `acme`, a trip for 65 CNY, and 270 CNY of work at `beta`.
 struct Books {
     cluster: Cluster,
     folder: tempfile::TempDir,
@@ -42,6 +42,8 @@ impl Books {
         let settings = [("optimise-for-ms", "0"), ("clock-scale", "2"), ("clock-epoch-ms", &epoch_ms)];
         let books = Self { cluster: Cluster::with(1, &settings).await, folder: tempfile::tempdir().unwrap() };
         books.wait_for_log().await;
+        use_plain_settings(&books.cluster.operator(0)).await;
+
         let mut capacity = books.cluster.operator(0).capacity();
         for (id, east_m, class) in
             [("acme", 0, v1::MachineClass::FiveAxis), ("beta", 10_000, v1::MachineClass::Lathe)]
@@ -69,12 +71,9 @@ impl Books {
         ]);
         books.write("order.json", order.to_string());
         books.ok(BUYER, "book --order @order.json --fastest").await;
-        for (operation, id) in ["acme", "beta"].into_iter().enumerate() {
-            for (kind, mut what) in [("started", json!({})), ("finished", json!({ "piecesGood": 10 }))] {
-                (what["bookingId"], what["operation"]) = ("b000001".into(), operation.into());
-                let report = json!({ "requestId": fresh(), "machineId": id, kind: what });
-                books.http(&format!("member:{id}")).rpc("ShopFloorService/ReportWork", report).await.ok();
-            }
+        for member in [MEMBER, "member:beta"] {
+            books.ok(member, "report finish b000001 --good 10 --confirm").await;
+            books.answer(member, "SEND", "send").await;
         }
         books
     }
@@ -144,6 +143,23 @@ impl Books {
 
     async fn json(&self, token: &str, line: &str) -> Value {
         serde_json::from_str(&self.ok(token, &format!("{line} --json")).await).unwrap()
+    }
+
+    /// Waits for a line on a to-do list, and returns its booking and subject.
+    async fn turn(&self, token: &str, kind: &str) -> String {
+        eventually(kind, || async {
+            let list = self.json(token, "todo").await;
+            let line = list["todos"]
+                .as_array()?
+                .iter()
+                .find(|line| line["kind"] == format!("TODO_KIND_{kind}") && line["is_waiting"] == false)?;
+            Some(format!("{} {}", line["booking_id"].as_str()?, line["subject_id"]))
+        })
+        .await
+    }
+
+    async fn answer(&self, token: &str, kind: &str, action: &str) -> String {
+        self.ok(token, &format!("act {action} {}", self.turn(token, kind).await)).await
     }
 
     async fn close(&self) -> String {

@@ -1,4 +1,4 @@
-//! An enquiry and repeat orders with the `millpool` command, without the fulfilment rules.
+//! An enquiry and repeat orders with the `millpool` command.
 
 use super::*;
 
@@ -11,12 +11,7 @@ async fn a_part_is_asked_about_booked_and_repeated() {
     let id = enquiry["id"].as_str().unwrap();
     books.run(MEMBER, &format!("enquiry show {id}"), 1).await;
     shows(&books.ok("member:beta", "todo").await, &["1 to do", id]);
-    let answer = format!("enquiry answer {id} --op lathe\trun=9m");
-    shows(
-        &books.run("member:beta", &format!("{answer} --one-off 5 --reason jaws"), 1).await,
-        &["fulfilment rules"],
-    );
-    books.ok("member:beta", &answer).await;
+    books.ok("member:beta", &format!("enquiry answer {id} --op lathe\trun=9m")).await;
     shows(&books.ok(BUYER, &format!("enquiry show {id}")).await, &["beta answered", "Quotes"]);
     books.ok(BUYER, &format!("enquiry book {id}")).await;
 

@@ -20,7 +20,6 @@ async fn a_finished_part_goes_to_the_plant_that_is_cheapest_with_its_material() 
     order["route"] = json!([{ "className": "lathe", "setupS": 1800, "runSPerPiece": 180 }]);
     books.write("part.json", order.to_string());
     let (material, quote) = (order["material"].as_str().unwrap(), "quote --order @part.json --with-material");
-    shows(&books.run(BUYER, quote, 1).await, &["fair outcomes"]);
     books.ok(OPERATOR, "policy preset recommended").await;
     shows(&books.run(BUYER, quote, 1).await, &["lists a price for"]);
 

@@ -1,4 +1,4 @@
-//! The rules for fair outcomes through the API: previews, disagreements, privacy and the switch.
+//! Outcomes through the API: previews, disagreements, remakes and privacy.
 
 use super::*;
 
@@ -18,19 +18,6 @@ async fn stage(buyer: &Http) -> Value {
 async fn planned_end(buyer: &Http) -> i64 {
     let reply = buyer.rpc("BookingService/GetBooking", json!({ "bookingId": ID })).await.ok();
     number(&reply["booking"]["completesAtS"])
-}
-
-/// Changes the policy, and returns it as stored.
-async fn edit_policy(operator: &Http, edit: impl FnOnce(&mut Value)) -> Value {
-    let mut policy = operator.rpc("AdminService/GetPolicy", json!({})).await.ok()["policy"].take();
-    edit(&mut policy);
-    let request = json!({ "expectedRevision": policy["revision"], "policy": policy });
-    write(operator, "AdminService/PutPolicy", request).await.ok()["policy"].take()
-}
-
-async fn switch(operator: &Http, is_on: Option<bool>) -> Value {
-    let edit = |policy: &mut Value| policy["fulfilment"]["fairOutcomes"] = json!(is_on);
-    edit_policy(operator, edit).await["fulfilment"]["fairOutcomes"].take()
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -89,7 +76,9 @@ async fn a_plant_sees_only_its_own_pieces_and_waits() {
 async fn the_stage_follows_the_parts_and_a_cancellation_costs_what_its_preview_said() {
     let cluster = Cluster::start(1).await;
     let [operator, buyer, acme, ..] = found(&cluster, 0, 120).await;
-    edit_policy(&operator, |policy| policy["commercial"]["terms"]["cancellationFeeBp"] = 2000.into()).await;
+    edit_policy(&operator, |policy| policy["commercial"]["terms"]["cancellationFeeBp"] = 2000.into())
+        .await
+        .ok();
     book(&buyer, &shaft(&["lathe"])).await;
     assert_eq!(stage(&buyer).await, "ORDER_STAGE_IN_PRODUCTION");
     make(&acme).await;
@@ -109,22 +98,14 @@ async fn the_stage_follows_the_parts_and_a_cancellation_costs_what_its_preview_s
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_switch_carries_open_bookings_over_and_an_old_client_leaves_it_alone() {
+async fn a_transfer_that_never_arrives_is_put_to_its_sender() {
     let cluster = Cluster::start(1).await;
-    let [operator, buyer, acme, beta, _] = found(&cluster, 0, 120).await;
-    assert_eq!(switch(&operator, None).await, true);
-    assert_ne!(switch(&operator, Some(false)).await, true);
+    let [_, buyer, acme, beta, _] = found(&cluster, 0, 120).await;
     book(&buyer, &shaft(&["lathe", "mill"])).await;
     make(&acme).await;
-    let transfer = todo(&beta, "RECEIVE").await["subjectId"].take();
-    let missing = || act(&beta, "REPORT_NOT_RECEIVED", &transfer, json!({ "text": "nothing came" }));
-    assert!(missing().await.refusal().contains("WRONG_STATUS"));
-    assert_ne!(read(&buyer).await["hasFairOutcomes"], true);
 
-    let before = (charges(&buyer).await, charges(&acme).await);
-    assert_eq!(switch(&operator, Some(true)).await, true);
-    assert_eq!((charges(&buyer).await, charges(&acme).await), before);
-    missing().await.ok();
+    let transfer = todo(&beta, "RECEIVE").await["subjectId"].take();
+    act(&beta, "REPORT_NOT_RECEIVED", &transfer, json!({ "text": "nothing came" })).await.ok();
     assert_eq!(todo(&acme, "ANSWER_DISAGREEMENT").await["subjectId"], transfer);
 }
 

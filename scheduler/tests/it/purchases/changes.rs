@@ -80,5 +80,5 @@ async fn the_date_for_another_address_leaves_time_for_the_review() {
     let request = shop.offers(&id, vec![]).await;
     let start_s = request.offers[0].option.as_ref().unwrap().assignments[0].start_s;
 
-    assert!(start_s >= purchase.updated_at_s + 4 * 3600, "the preset allows four working hours");
+    assert!(start_s >= purchase.updated_at_s + 4 * 3600, "the rules allow four working hours");
 }

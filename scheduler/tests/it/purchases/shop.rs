@@ -1,4 +1,4 @@
-//! A buyer and two plants under the preset. Only `p-1` lists steel, at 10 CNY a kilogram, and delivery at 60.
+//! A buyer and two plants with the recommended settings. Only `p-1` lists steel, at 10 CNY a kilogram, and delivery at 60.
 
 use crate::harness::*;
 use millpool_proto::v1;
