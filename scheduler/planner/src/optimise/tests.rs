@@ -179,16 +179,8 @@ fn a_broken_promise_is_restored_without_a_saving() {
         let flexible =
             alliance.try_book_on(flexible, terms(Objective::Cheapest), &[("m2", EIGHT)], 0).unwrap();
         at(&mut alliance, MONDAY, "m1", down(TUESDAY));
-        let mut pool = Pool::build(&alliance.state, MONDAY);
-        let lot = alliance.booking(&urgent);
-        let queued = crate::repair::within_limit(
-            View::of(&alliance.state),
-            &mut pool,
-            lot,
-            crate::search::AllowedMoves::PLAIN,
-            &mut None,
-        );
-        alliance.plan(PlanKind::Repair, queued.unwrap().moves).unwrap();
+        let behind_flexible = move_to(&urgent.to_string(), 0, "m2", EIGHT + HOUR);
+        alliance.plan(PlanKind::Repair, vec![behind_flexible]).unwrap();
         // Both are far ahead of their due dates, so swapping them saves nothing.
         let problem = Problem::of(&alliance.state).unwrap();
         commit(&mut alliance, Optimiser::default().search(&problem, unhurried(200, without)).unwrap());

@@ -21,6 +21,7 @@ use crate::wire;
 use crate::{quote, repair};
 use futures::FutureExt as _;
 use millpool_alliance::command::Happening;
+use millpool_alliance::fulfilment::Rules;
 use millpool_alliance::offer::Offer;
 use millpool_alliance::registry::{Machine, MachineClass, Plant, Policy};
 use millpool_alliance::sample::*;
@@ -129,6 +130,9 @@ fn a_redirected_part_gets_its_transport_time() {
 fn after_a_rate_increase_work_moves_only_if_paid_in_full() {
     for (rate_elsewhere, goes_to) in [(37_000, None), (36_000, Some("m2"))] {
         let mut alliance = alliance(&["m1"]);
+        let free_changes = Rules { plant_change_fen: 0, ..alliance.state.fulfilment_rules().clone() };
+        overtime::set_rules(&mut alliance, free_changes);
+
         let mill = |id, plant, rate_fen_per_hour| Machine {
             rate_fen_per_hour,
             ..machine(id, plant, MachineClass::Mill)
@@ -249,7 +253,8 @@ fn repair_works_when_the_next_plant_is_offline() {
 #[test]
 fn work_that_an_offline_plant_never_received_moves() {
     let mut alliance = alliance(&["m1"]);
-    let cheaper = Machine { rate_fen_per_hour: 3600, ..machine("m2", "ya-2", MachineClass::Mill) };
+    // `m1` is within the limit for its stand-ins.
+    let cheaper = Machine { rate_fen_per_hour: 30_000, ..machine("m2", "ya-2", MachineClass::Mill) };
     alliance.lend(cheaper, &OPEN);
     alliance.book_mill("a", 60, "m2", EIGHT);
     let to_be_moved = alliance.book_mill("a", 60, "m1", EIGHT + DAY);

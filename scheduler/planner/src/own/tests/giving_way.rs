@@ -59,7 +59,8 @@ fn pool_work_moves_within_its_promise_for_an_urgent_order() {
     let mut alliance = shop(true);
     let id = alliance.try_book_on(milling(4), terms(Objective::Cheapest), &[("m1", hour(4))], 0).unwrap();
     let draft = add(&mut alliance, [job("A", 6, &[("m1", 6)])]);
-    assert_eq!((draft.edit.moves.len(), view(&alliance, "A").status), (1, OwnStatus::OnTime));
+    assert_eq!((draft.edit.waits.len(), view(&alliance, "A").status), (1, OwnStatus::OnTime));
+    assert_eq!(alliance.place(&id, 0), Some(("m1".into(), hour(6), hour(10))));
     assert!(!alliance.booking(&id).at_risk() && alliance.booking(&id).disturbances.is_empty());
 }
 

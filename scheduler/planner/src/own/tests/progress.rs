@@ -3,6 +3,8 @@
 use super::overlap_tests::in_format_18;
 use super::*;
 use millpool_alliance::Format;
+use millpool_alliance::command::Event;
+use millpool_alliance::fulfilment::{DatedReport, Fulfil};
 
 fn export(done: [u32; 2], is_running: bool) -> OwnChange {
     let mut order = job("A", 99, &[("锯床", 2), ("m1", 6)]);
@@ -50,8 +52,15 @@ fn a_report_moves_what_follows_and_outlasts_an_unchanged_export() {
     let report = |what| Command::ReportManually { machine: machine.clone(), what };
     assert_eq!(alliance.refused(operator(), report(started(&id, 0))).reason, Reason::UnknownId);
     alliance.ok(owner(), report(started(&id, 0)));
-    alliance.ok(owner(), report(progress(&id, 0, hour(20))));
+
+    // An end so far beyond the plan must be confirmed.
+    let what = progress(&id, 0, hour(20));
+    assert_eq!(alliance.refused(owner(), report(what.clone())).field, "confirmed");
+    let event = Event { seq: 0, at: alliance.now, machine: machine.clone(), what };
+    let confirmed = DatedReport { event, started_at: 0, is_confirmed: true };
+    alliance.ok(owner(), Command::Fulfil(Box::new(Fulfil::Report(confirmed))));
     assert_eq!(minutes(&alliance, "A", 1).0, 1200);
+
     alliance.tick(hour(15));
     alliance.ok(owner(), report(finished(&id, 0)));
     assert_eq!(alliance.refused(owner(), report(finished(&id, 0))).reason, Reason::WrongStatus);

@@ -162,7 +162,8 @@ impl Run {
         match self.below(10) {
             0..=2 => {
                 let change = self.own_order();
-                self.moved[1] += apply(&mut self.alliance, change).unwrap().edit.moves.len();
+                let edit = apply(&mut self.alliance, change).unwrap().edit;
+                self.moved[1] += edit.moves.len() + edit.waits.len();
                 self.check_promises(&before);
             }
             3 => {
@@ -194,6 +195,9 @@ impl Run {
     }
 
     fn optimise(&mut self) {
+        // A refused report advances the clock without retiming own work. The leader's tick does that.
+        self.alliance.tick(self.alliance.now);
+
         let Some(problem) = Problem::of(&self.alliance.state) else { return };
         assert_eq!(problem.flaws(), Vec::<String>::new());
         let limits = millpool_solver::Options {
@@ -214,10 +218,8 @@ impl Run {
         let (now, machine) = (self.alliance.now + self.below(3 * HOUR), MACHINES[self.below(2) as usize]);
         let before = self.alliance.state.clone();
         self.alliance.tick(now);
-        assert!(
-            before.bookings().iter().eq(self.alliance.state.bookings().iter()),
-            "unreported own work moved a booking"
-        );
+        self.check_only_running_steps_move_bookings(&before);
+
         let (id, k) = (BookingId::of_own_order(1 + self.below(self.orders + 1) as u32), self.below(2) as u32);
         let until = now + 1 + self.below(8 * HOUR);
         let what = [started(&id, k), progress(&id, k, until), finished(&id, k), down(until)]
@@ -252,6 +254,21 @@ impl Run {
             _ => started(&id, step),
         };
         self.alliance.try_do(owner(), Command::ReportManually { machine, what }).is_ok()
+    }
+
+    /// As time passes, a booking waits for a step that is known to run on its machine, and for no other own work.
+    fn check_only_running_steps_move_bookings(&self, before: &State) {
+        let own = before.own_plan(&ya()).unwrap();
+        let running = own.plan.tasks.iter().filter(|task| task.stage == Stage::Running && !task.is_assumed);
+        let busy: Vec<_> =
+            running.filter_map(|task| Some(&own.book.machines[task.machine? as usize].id)).collect();
+
+        assert_eq!(before.bookings().len(), self.alliance.state.bookings().len());
+        for (old, new) in before.bookings().values().zip(self.alliance.state.bookings().values()) {
+            if old.steps[0].place.as_ref().is_none_or(|place| !busy.contains(&&place.machine)) {
+                assert_eq!(old, new, "unreported own work moved a booking");
+            }
+        }
     }
 
     fn check_own_work(&mut self, before: &State) {

@@ -1,13 +1,11 @@
-//! The plan follows the floor, and whoever has slack waits. These run under the recommended preset.
+//! The plan follows the floor, and whoever has slack waits. These run with the recommended settings.
 
 use super::*;
 use crate::explain::{Question, explain};
 use crate::repair::LapsedOffers;
 use millpool_alliance::arrange::Layout;
 use millpool_alliance::command::{Event, Happening};
-use millpool_alliance::fulfilment::{
-    Act, Action, DatedReport, Fulfil, PolicyChange, PolicyExtension, Rules, Unplaced,
-};
+use millpool_alliance::fulfilment::{Act, Action, DatedReport, Fulfil, Rules, Unplaced};
 use millpool_alliance::people::{AccessChange, Buyer};
 use millpool_alliance::{DisturbanceKind, Operation, Terms};
 
@@ -15,12 +13,7 @@ fn floor() -> Alliance {
     let mut alliance = shop(true);
     let mut policy = alliance.state.policy().clone();
     policy.fulfilment = Some(Rules::recommended().into());
-    let change = PolicyChange {
-        expected_revision: policy.revision,
-        policy,
-        extension: PolicyExtension::recommended(),
-    };
-    alliance.ok(operator(), Command::PolicyChange(change.into()));
+    alliance.ok(operator(), Command::PutPolicy { expected_revision: policy.revision, policy });
     alliance
 }
 

@@ -54,7 +54,7 @@ fn the_premium_counts_against_budget_and_credit() {
     let command =
         |fen| book(afternoon(), within(fen), &[("m1", time(0, 14))], 0).with_overtime(claims.clone());
     assert_eq!(alliance.refused(buyer("bo"), command(price_fen - 1)).reason, Reason::PriceAboveTerms);
-    configure(&mut alliance, |policy, _| policy.commercial.credit_limit_fen = price_fen - 1);
+    configure(&mut alliance, |policy| policy.commercial.credit_limit_fen = price_fen - 1);
     assert_eq!(alliance.refused(buyer("bo"), command(price_fen)).reason, Reason::CreditLimit);
     assert_eq!(closing(&alliance, 0), time(0, 16));
 }
@@ -156,11 +156,14 @@ fn time_that_is_already_lent_is_no_overtime() {
 }
 
 #[test]
-fn a_buyer_pays_no_premium_for_a_broken_promise() {
-    let (mut alliance, id) = booked();
-    at(&mut alliance, time(0, 14), "m1", started(&id, 0));
-    at(&mut alliance, time(1, 9), "m1", finished(&id, 0));
-    assert_eq!((premium_paid_by_buyer(&alliance, id), balances(&alliance)[3]), (0, 0));
+fn a_broken_promise_refunds_the_premium_over_one_day() {
+    for (late_h, fen) in [(13, 18_000 * 11 / 24), (24, 0)] {
+        let (mut alliance, id) = booked();
+        let end = alliance.booking(&id).promise.by + late_h * HOUR;
+        at(&mut alliance, time(0, 14), "m1", started(&id, 0));
+        at(&mut alliance, end, "m1", finished(&id, 0));
+        assert_eq!((premium_paid_by_buyer(&alliance, id), balances(&alliance)[3]), (fen, 0), "{late_h} h");
+    }
 }
 
 #[test]
@@ -205,10 +208,7 @@ fn an_amendment_keeps_only_a_firm_premium_in_the_price() {
 fn a_declining_plant_earns_nothing_and_missing_material_costs_the_buyer() {
     for (action, yuan) in [(Action::DeclineJob, 0), (Action::ReportMaterialMissing, 180)] {
         let mut alliance = shop();
-        configure(&mut alliance, |policy, extension| {
-            policy.fulfilment = Some(Rules { service_level_bp: 0, ..Rules::recommended() }.into());
-            extension.fair_outcomes = true;
-        });
+        set_rules(&mut alliance, Rules { service_level_bp: 0, ..Rules::recommended() });
         let id = buy(&mut alliance, afternoon(), Terms::default()).unwrap();
         alliance.tick(time(0, 14));
         let job = alliance.state.traveller(id).unwrap().job_of(id, 0).unwrap().id;

@@ -12,7 +12,7 @@ use crate::quote;
 use crate::repair::best as repair;
 use crate::search::{self, AllowedMoves, PlacementOption, PlacementRequest};
 use crate::view::View;
-use millpool_alliance::fulfilment::{PolicyChange, PolicyExtension, Rules};
+use millpool_alliance::fulfilment::Rules;
 use millpool_alliance::ledger::Account;
 use millpool_alliance::offer::Offer;
 use millpool_alliance::overtime::{Claim, OvertimeTerms, Payer};
@@ -42,7 +42,7 @@ fn shop() -> Alliance {
     alliance.lend(machine("m1", "ya-1", Mill), &daily(8, 16));
     alliance.lend(machine("l1", "yb-1", Lathe), &daily(8, 16));
     alliance.ok(operator(), evenings("m1", &daily(16, 18), false));
-    configure(&mut alliance, |_, extension| extension.overtime_limit_fen = 50_000);
+    limit_overtime(&mut alliance, 50_000);
     alliance
 }
 
@@ -52,18 +52,23 @@ pub(super) fn evenings(machine: &str, windows: &[(i64, i64)], for_own_orders: bo
     Command::lend_overtime(offer, zone, OvertimeTerms { premium_bp: 5000, for_own_orders })
 }
 
-pub(super) fn configure(alliance: &mut Alliance, edit: impl FnOnce(&mut Policy, &mut PolicyExtension)) {
-    let (mut policy, mut extension) = (alliance.state.policy().clone(), alliance.state.policy_extension());
-    edit(&mut policy, &mut extension);
-    let change = PolicyChange { expected_revision: policy.revision, policy, extension };
-    alliance.ok(operator(), Command::PolicyChange(change.into()));
+pub(super) fn configure(alliance: &mut Alliance, edit: impl FnOnce(&mut Policy)) {
+    let mut policy = alliance.state.policy().clone();
+    edit(&mut policy);
+    alliance.ok(operator(), Command::PutPolicy { expected_revision: policy.revision, policy });
+}
+
+pub(super) fn set_rules(alliance: &mut Alliance, rules: Rules) {
+    configure(alliance, |policy| policy.fulfilment = Some(rules.into()));
+}
+
+fn limit_overtime(alliance: &mut Alliance, overtime_limit_fen: u32) {
+    let rules = Rules { overtime_limit_fen, ..alliance.state.fulfilment_rules().clone() };
+    set_rules(alliance, rules);
 }
 
 fn with_service_level(alliance: &mut Alliance) {
-    configure(alliance, |policy, extension| {
-        policy.fulfilment = Some(Rules::recommended().into());
-        extension.adaptive_reserves = true;
-    });
+    set_rules(alliance, Rules::recommended());
 }
 
 /// Milling that may pause overnight.

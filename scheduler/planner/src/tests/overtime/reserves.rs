@@ -34,9 +34,11 @@ fn a_heavy_tail_lengthens_reserves_beyond_the_spread() {
     let mut alliance = around_the_clock();
     (0..100).for_each(|n| work(&mut alliance, Objective::Cheapest, 0, if n % 12 == 11 { 30 } else { 10 }));
     assert!(alliance.state.learned_risks().unwrap().tail_permille > 2400);
-    let learned_s = reserve_s(&alliance, "m2");
-    configure(&mut alliance, |_, extension| extension.adaptive_reserves = false);
-    assert!(alliance.state.learned_risks().is_none() && learned_s > reserve_s(&alliance, "m2") + HOUR);
+
+    // The same mean, and a slightly larger spread, without a tail.
+    let mut even = around_the_clock();
+    (0..100).for_each(|n| work(&mut even, Objective::Cheapest, 0, if n % 2 == 0 { 8 } else { 15 }));
+    assert!(reserve_s(&alliance, "m2") > reserve_s(&even, "m2") + HOUR);
 }
 
 #[test]
@@ -69,7 +71,7 @@ fn overtime_that_could_rescue_a_job_shortens_its_reserve() {
     let reserve_s = |limit_fen| {
         let mut alliance = shop();
         with_service_level(&mut alliance);
-        configure(&mut alliance, |_, extension| extension.overtime_limit_fen = limit_fen);
+        limit_overtime(&mut alliance, limit_fen);
         let order = order(vec![operation(Lathe, "a", 180), operation(Mill, "a", 240)]);
         let places = [("l1", 8, 11), ("m1", 12, 16)].map(|(id, start, end)| Place {
             machine: machine_id(id),

@@ -40,7 +40,10 @@ fn the_late_plant_pays_for_the_next_plants_evening() {
     let before = balances(&alliance);
     at(&mut alliance, time(0, 13), "m1", started(&id, 1));
     at(&mut alliance, time(0, 17), "m1", finished(&id, 1));
-    assert_eq!(balances(&alliance)[2..], [before[2] - 180, 0]);
+
+    // The sender has meanwhile earned the trip.
+    let trip_yuan = alliance.state.trip(&machine_id("l1"), &machine_id("m1")).fen / 100;
+    assert_eq!(balances(&alliance)[2..], [before[2] + trip_yuan - 180, 0]);
     assert_eq!(premium_paid_by_buyer(&alliance, id), 0);
 }
 
@@ -50,7 +53,7 @@ fn nothing_is_bought_above_the_limit_without_notice_or_in_vain() {
         [(17_999, NINE, 13), (0, NINE, 13), (50_000, time(0, 12) + 1, 14), (50_000, NINE, 15)]
     {
         let mut alliance = shop();
-        configure(&mut alliance, |_, extension| extension.overtime_limit_fen = limit_fen);
+        limit_overtime(&mut alliance, limit_fen);
         let id = two_plants(&mut alliance);
         overrun(&mut alliance, id, reported_at, hour);
         assert_eq!(
@@ -109,7 +112,7 @@ fn whoever_keeps_the_work_from_a_firm_evening_pays_for_it() {
 #[test]
 fn a_lot_that_fits_only_with_overtime_gets_another_evening_within_its_price() {
     let mut alliance = shop();
-    configure(&mut alliance, |_, extension| extension.overtime_limit_fen = 0);
+    limit_overtime(&mut alliance, 0);
     let id = buy(&mut alliance, order(vec![operation(Mill, "a", 600)]), terms(Objective::Fastest)).unwrap();
     at(&mut alliance, time(0, 7), "m1", down(time(1, 7)));
     repair_all(&mut alliance);

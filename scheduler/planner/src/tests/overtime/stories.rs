@@ -64,7 +64,6 @@ fn play(seed: u64, rescues: &mut Rescues) -> Alliance {
     alliance.ok(operator(), evenings("l1", &daily(16, 18), false));
     if seed.is_multiple_of(2) {
         with_service_level(&mut alliance);
-        configure(&mut alliance, |_, extension| extension.fair_outcomes = seed.is_multiple_of(4));
     }
     for now in (time(0, 6)..time(4, 0)).step_by(1800) {
         alliance.tick(now);

@@ -148,7 +148,7 @@ fn a_buyer_whose_credit_covers_only_the_lowest_price_gets_that() {
     let mut alliance = beside_a_queue(4, 110);
     let order = Arc::new(pieces(4, time(30, 17)));
     let limit_fen = best(&alliance, &order).price_fen();
-    configure(&mut alliance, |policy, _| policy.commercial.credit_limit_fen = limit_fen);
+    configure(&mut alliance, |policy| policy.commercial.credit_limit_fen = limit_fen);
 
     let wanted = BookingRequest::new(&buyer("new"), order, Terms::default());
     let write = Write {
@@ -177,7 +177,7 @@ fn the_full_search_also_keeps_within_the_buyers_credit() {
     for (spare_fen, machine) in [(0, "cheap"), (100_000, "free")] {
         let mut alliance = beside_a_queue(4, 110);
         let limit_fen = best(&alliance, &order).price_fen() + spare_fen;
-        configure(&mut alliance, |policy, _| policy.commercial.credit_limit_fen = limit_fen);
+        configure(&mut alliance, |policy| policy.commercial.credit_limit_fen = limit_fen);
 
         let command = search_booking(&alliance.state, &buyer("new"), &wanted, &Default::default(), true);
         let id = alliance.ok(buyer("new"), command.unwrap()).lots()[0].id;

@@ -43,7 +43,7 @@ fn the_accepted_rate_holds_for_less_work_and_not_for_more() {
 #[test]
 fn less_work_keeps_its_start_within_the_lead_time() {
     let mut alliance = mills(&["m"]);
-    configure(&mut alliance, |policy, _| policy.lead_s = 2 * HOUR);
+    configure(&mut alliance, |policy| policy.lead_s = 2 * HOUR);
     let id = place(&mut alliance, &pieces(9, time(20, 17)), Objective::Fastest);
     fill(&mut alliance, 3);
     alliance.tick(time(0, 7));

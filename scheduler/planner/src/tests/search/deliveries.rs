@@ -15,7 +15,7 @@ fn delivering() -> Alliance {
 
     // Working hours are in China's time. These are 8 to 16 on the tests' clock.
     let rules = Rules { workday_start_s: 16 * 3600, workday_end_s: 24 * 3600, ..Rules::recommended() };
-    configure(&mut alliance, |policy, _| policy.fulfilment = Some(rules.into()));
+    set_rules(&mut alliance, rules);
     alliance
 }
 
@@ -123,7 +123,7 @@ fn a_standing_rule_frees_the_review_time_and_its_overtime() {
 #[test]
 fn one_more_piece_stays_on_its_delivery() {
     let mut alliance = delivering();
-    configure(&mut alliance, |policy, _| policy.promise_slack_s = 2 * HOUR);
+    configure(&mut alliance, |policy| policy.promise_slack_s = 2 * HOUR);
     let plan = preview_as_quoted(&alliance, &[1, 2].map(|quantity| line(quantity, time(18, 17))));
     commit(&mut alliance, &plan);
     let id = BookingId::numbered(2);

@@ -1,4 +1,4 @@
-//! The search with all its strategies, through its callers, under the recommended preset.
+//! The search with all its strategies, through its callers, with the recommended settings.
 
 mod agreements;
 mod balance;
@@ -9,11 +9,11 @@ mod crowds;
 mod deliveries;
 mod properties;
 
-use super::overtime::{configure, evenings, pool, repair_all, time};
+use super::overtime::{configure, evenings, pool, repair_all, set_rules, time};
 use crate::orders::{self, BookingRequest};
 use crate::search::{AllowedMoves, PlacementOption};
 use crate::view::View;
-use millpool_alliance::fulfilment::{Handover, OrderOptions, PolicyExtension, Rules};
+use millpool_alliance::fulfilment::{Handover, OrderOptions, Rules};
 use millpool_alliance::lots::Whole;
 use millpool_alliance::registry::MachineClass::{Lathe, Mill};
 use millpool_alliance::registry::{Machine, MachineClass};
@@ -44,10 +44,7 @@ fn plants() -> Alliance {
     let mut alliance = Alliance::mills(&[]);
     alliance.ok(operator(), Command::PutMember { member: member("yb"), expected_revision: 0 });
     alliance.plant(plant("yb-1", "yb"));
-    configure(&mut alliance, |policy, extension| {
-        policy.fulfilment = Some(Rules::recommended().into());
-        *extension = PolicyExtension::recommended();
-    });
+    set_rules(&mut alliance, Rules::recommended());
     alliance
 }
 

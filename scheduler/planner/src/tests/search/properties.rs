@@ -40,7 +40,7 @@ fn busy_pool(dice: &mut Dice) -> Alliance {
     let mut alliance = plants();
     if dice.seed % 4 == 3 {
         let flat = Rules { service_level_bp: 0, ..Rules::recommended() };
-        configure(&mut alliance, |policy, _| policy.fulfilment = Some(flat.into()));
+        set_rules(&mut alliance, flat);
     }
     for (id, plant, class) in
         [("m", "ya-1", Mill), ("n", "ya-1", Mill), ("o", "yb-1", Mill), ("l", "yb-1", Lathe)]

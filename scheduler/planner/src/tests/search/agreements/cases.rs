@@ -23,7 +23,7 @@ fn a_postponed_job_stays_with_its_steel_and_its_fixture() {
 #[test]
 fn more_work_keeps_its_turn_and_costs_no_fee() {
     let mut alliance = mills(&["m"]);
-    configure(&mut alliance, |policy, _| policy.commercial.terms.cancellation_fee_bp = 2000);
+    configure(&mut alliance, |policy| policy.commercial.terms.cancellation_fee_bp = 2000);
     let order = Order { release: time(1, 8), ..pieces(4, time(9, 17)) };
     let id = place(&mut alliance, &order, Objective::Cheapest);
     place(&mut alliance, &Order { release: time(1, 8), ..pieces(14, time(50, 17)) }, Objective::Cheapest);

@@ -74,7 +74,7 @@ fn pool_of_three() -> Alliance {
     let mut alliance = plants();
     alliance.ok(operator(), Command::PutMember { member: member("yc"), expected_revision: 0 });
     alliance.plant(plant("yc-1", "yc"));
-    configure(&mut alliance, |policy, _| {
+    configure(&mut alliance, |policy| {
         policy.commercial.terms = CommercialTerms {
             cancellation_fee_bp: 2000,
             cancellation_window_s: 2 * DAY as u32,
