@@ -1,14 +1,12 @@
 //! The alliance, put through the public API as an operator.
 
 use crate::alliance::Alliance;
-use anyhow::ensure;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use millpool_cli::client::{Client, ClientError};
 use millpool_proto::v1::{
-    ApplyPresetRequest, CreateOfferRequest, GetPolicyRequest, GetStatusRequest, Policy, PutMachineRequest,
-    PutMemberRequest, PutPlantRequest, PutPolicyRequest,
+    CreateOfferRequest, GetPolicyRequest, Policy, PutMachineRequest, PutMemberRequest, PutPlantRequest,
+    PutPolicyRequest,
 };
-use std::time::{Duration, Instant};
 
 /// Requests on their way at once.
 const AT_ONCE: usize = 16;
@@ -53,14 +51,6 @@ pub async fn lengthen_memory(
     change_policy(client, |policy| Policy { request_id_keep_s, quote_valid_s, ..policy }).await
 }
 
-/// Turns on the recommended fulfilment rules.
-pub async fn apply_preset(client: &Client) -> Result<(), ClientError> {
-    client
-        .apply_preset(ApplyPresetRequest { name: "recommended".into(), ..Default::default() })
-        .await
-        .map(drop)
-}
-
 /// Puts a policy that differs from the one in force as is said.
 pub async fn change_policy(
     client: &Client,
@@ -69,18 +59,4 @@ pub async fn change_policy(
     let held = client.get_policy(GetPolicyRequest::default()).await?.policy.unwrap_or_default();
     let (expected_revision, policy) = (held.revision, Some(change(held)));
     client.put_policy(PutPolicyRequest { policy, expected_revision, ..Default::default() }).await.map(drop)
-}
-
-/// Waits until the newest format is written that all coordinators understand, and says which.
-pub async fn wait_for_format(client: &Client, patience: Duration) -> anyhow::Result<u32> {
-    let began = Instant::now();
-    loop {
-        let status = client.get_status(GetStatusRequest::default()).await?;
-        let (format, newest) = (status.format, status.format_max);
-        if format == newest {
-            return Ok(format);
-        }
-        ensure!(began.elapsed() < patience, "the format is {format} and not {newest} after {patience:?}");
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
 }

@@ -242,10 +242,8 @@ async fn found(
     screen: &Screen,
 ) -> anyhow::Result<()> {
     setup::lengthen_memory(operator, REQUEST_ID_KEEP_S, QUOTE_VALID_S).await?;
-    setup::wait_for_format(operator, PATIENCE).await?;
     let day_start_s = (DAY_S - ZONE_OFFSET_S) as u32;
     setup::change_policy(operator, |policy| Policy { day_start_s, ..policy }).await?;
-    setup::apply_preset(operator).await.context("applying the recommended preset")?;
     importer.alliance(operator, alliance).await.context("creating the alliance")?;
     screen.say(&format!(
         "{} members imported {} machines from spreadsheets, and lend them",

@@ -41,9 +41,9 @@ pub(crate) struct Args {
     #[arg(long, value_name = "BUG")]
     pub(crate) plant: Option<Plant>,
     /// The previous release's millpool-scheduler, which rolling-upgrade needs
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", requires = "former_cli")]
     pub(crate) former: Option<PathBuf>,
-    /// The previous release's millpool, for rolling-upgrade: it books and lists at every stage of the upgrade
+    /// The previous release's millpool, which rolling-upgrade needs: it applies the preset, and books and lists at every stage
     #[arg(long, value_name = "FILE")]
     pub(crate) former_cli: Option<PathBuf>,
     /// The previous release's millpool-node-agent, for rolling-upgrade: it reports throughout, and then completes a booking

@@ -1,10 +1,11 @@
 //! The `millpool` command during failovers: it books, lists and watches, and its user must not notice them.
 
 use crate::check::broken;
-use crate::stage::{Account, Run, Stage};
-use anyhow::Context as _;
+use crate::stage::{Account, OPERATOR, Run, Stage};
+use anyhow::{Context as _, ensure};
 use jiff::{Timestamp, tz::TimeZone};
 use millpool_cli::{Clock, json};
+use millpool_demo::cluster::Cluster;
 use millpool_proto::v1::{BookRequest, BookResponse, Booking, Objective, Order, Terms};
 use rand::RngExt as _;
 use serde_json::Value;
@@ -92,16 +93,26 @@ async fn book(program: &Path, stage: &Stage, request_id: &str, reference: &str) 
     answer.booking.context("what was booked")
 }
 
-fn command(program: &Path, stage: &Stage, words: &[&str]) -> Command {
+/// Applies the recommended preset as the operator.
+pub(crate) async fn apply_preset(program: &Path, cluster: &Cluster) -> anyhow::Result<()> {
+    let mut command = command(program, cluster, &["policy", "preset", "recommended"]);
+    let said = command.env("MILLPOOL_TOKEN", OPERATOR).output().await;
+    let said = said.with_context(|| format!("running {}", program.display()))?;
+
+    ensure!(said.status.success(), "applying the preset: {}", String::from_utf8_lossy(&said.stderr));
+    Ok(())
+}
+
+fn command(program: &Path, cluster: &Cluster, words: &[&str]) -> Command {
     let mut command = Command::new(program);
-    command.args(words).arg("--json").arg("--endpoints").arg(stage.cluster.endpoints().join(","));
+    command.args(words).arg("--json").arg("--endpoints").arg(cluster.endpoints().join(","));
     command.env("MILLPOOL_TOKEN", format!("buyer:{BUYER}")).stdin(Stdio::null()).kill_on_drop(true);
     command
 }
 
 /// Runs a command, which must do what it is told. Answers with what it said.
 async fn done(program: &Path, stage: &Stage, words: &[&str]) -> anyhow::Result<Value> {
-    let mut command = command(program, stage, words);
+    let mut command = command(program, &stage.cluster, words);
     let said: Output = tokio::time::timeout(DONE_WITHIN, command.output())
         .await
         .map_err(|_| broken(format!("millpool {} was not done within {DONE_WITHIN:?}", words[0])))??;
@@ -129,7 +140,7 @@ impl Told {
 
 /// `millpool watch`, and the bookings that it tells of.
 async fn watch(program: &Path, stage: &Stage) -> anyhow::Result<(Child, Told)> {
-    let mut watch = command(program, stage, &["watch"]);
+    let mut watch = command(program, &stage.cluster, &["watch"]);
     let mut process = watch.stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
     let mut lines = BufReader::new(process.stdout.take().context("the watch's output")?).lines();
     let (to, told) = tokio::sync::watch::channel(BTreeSet::new());

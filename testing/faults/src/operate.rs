@@ -7,13 +7,13 @@ use crate::former_agent::FormerAgent;
 use crate::stage::{ANSWERS_WITHIN, Account, Run, Stage};
 use anyhow::{Context as _, ensure};
 use millpool_cli::client::{Client, ErrorKind};
-use millpool_demo::cluster::{NODES, Version};
-use millpool_demo::setup;
+use millpool_demo::cluster::{Cluster, NODES, Version};
 use millpool_demo::small::Orders;
 use millpool_proto::v1::{
     AddNodeRequest, BookRequest, GetStatusRequest, RemoveNodeRequest, TakeSnapshotRequest,
     TransferLeaderRequest,
 };
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 /// The node that is upgraded last. Until then it leads whenever bookings are expected.
@@ -45,12 +45,19 @@ async fn restart(stage: &mut Stage, index: usize) -> anyhow::Result<()> {
 /// Every node in turn is stopped, and started again in the present version. Each then leads those that are not yet
 /// upgraded; only when the last one is upgraded may the format rise. Drawings are uploaded at every stage.
 pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
-    let program =
-        run.args.former.clone().context("give the previous release's millpool-scheduler with --former")?;
+    let (program, cli) = (run.args.former.clone().zip(run.args.former_cli.as_deref())).context(
+        "give the previous release's millpool-scheduler with --former, and its millpool with --former-cli",
+    )?;
     let mut options = run.options();
     options.begins = Version::Binary(program);
-    let mut stage = Stage::set_up(run, options).await?;
-    let former = raised(&stage).await?;
+
+    // Only an alliance with the preset can be upgraded node by node.
+    let prepare = async |cluster: &Cluster, operator: &Client| {
+        raised(operator).await?;
+        command::apply_preset(cli, cluster).await
+    };
+    let mut stage = Stage::set_up_after(run, options, prepare).await?;
+    let former = raised(&stage.operator).await?;
     let agent = FormerAgent::start(run, &mut stage).await?;
     stage.go_to_work().await?;
     stage.acquaint(command::BUYER).await?;
@@ -75,14 +82,14 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
             lead_older_nodes(&mut stage, index, agent.as_ref()).await?;
         }
 
-        use_former_cli(run, &mut stage, index).await?;
+        use_former_cli(cli, &mut stage, index).await?;
         if let Some(agent) = &agent {
             agent.reports(&stage).await?;
         }
     }
 
     let began = Instant::now();
-    let (present, took) = (raised(&stage).await?, began.elapsed());
+    let (present, took) = (raised(&stage.operator).await?, began.elapsed());
     ensure!(present > former, "--former writes format {former} like this release; name an older one");
     let note =
         format!("format {present} instead of {former} was written within {took:.1?} of the last upgrade");
@@ -94,7 +101,7 @@ pub(crate) async fn rolling_upgrade(run: &Run) -> anyhow::Result<Account> {
     for index in 0..NODES {
         restart(&mut stage, index).await?;
     }
-    use_former_cli(run, &mut stage, NODES).await?;
+    use_former_cli(cli, &mut stage, NODES).await?;
     if let Some(agent) = &agent {
         agent.reports(&stage).await?;
         agent.completes_bookings(&mut stage).await?;
@@ -166,9 +173,8 @@ async fn take_snapshot(operator: &Client) -> anyhow::Result<()> {
     patient.take_snapshot(TakeSnapshotRequest {}).await.map(drop).context("taking a snapshot")
 }
 
-/// Books and lists with the previous release's command line, if one is given.
-async fn use_former_cli(run: &Run, stage: &mut Stage, round: usize) -> anyhow::Result<()> {
-    let Some(program) = &run.args.former_cli else { return Ok(()) };
+/// Books and lists with the previous release's command line.
+async fn use_former_cli(program: &Path, stage: &mut Stage, round: usize) -> anyhow::Result<()> {
     let (id, _) = command::book_and_list(program, stage, round).await?;
     let upgraded = NODES.min(round + 1);
     stage
@@ -178,9 +184,22 @@ async fn use_former_cli(run: &Run, stage: &mut Stage, round: usize) -> anyhow::R
     Ok(())
 }
 
-/// The format that the cluster comes to write.
-async fn raised(stage: &Stage) -> anyhow::Result<u32> {
-    setup::wait_for_format(&stage.operator, RAISED_WITHIN).await.map_err(|error| broken(format!("{error:#}")))
+/// Waits until the cluster writes the newest format that all its nodes read, and returns that format.
+async fn raised(operator: &Client) -> anyhow::Result<u32> {
+    let began = Instant::now();
+    loop {
+        let status =
+            operator.get_status(GetStatusRequest {}).await.map_err(|error| broken(error.to_string()))?;
+        let (format, newest) = (status.format, status.format_max);
+        if format == newest {
+            return Ok(format);
+        }
+        if began.elapsed() > RAISED_WITHIN {
+            return Err(broken(format!("the format is {format} and not {newest} after {RAISED_WITHIN:?}")));
+        }
+
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
 }
 
 /// A node dies with its disk, the leader first; it is removed, and a new one under a new id takes its place.

@@ -48,6 +48,9 @@ const SNAPSHOT_EVERY: u64 = 2000;
 /// Calm before the first fault.
 const CALM: Duration = Duration::from_secs(1);
 
+/// The operator's token in a cluster without security.
+pub(crate) const OPERATOR: &str = "operator:faults";
+
 /// A buyer's name.
 fn buyer(number: usize) -> String {
     format!("buyer-{number}")
@@ -128,7 +131,7 @@ struct Calm {
 }
 
 fn operators_token(security: Option<&Security>) -> &str {
-    security.map_or("operator:faults", |security| &security.operator_token)
+    security.map_or(OPERATOR, |security| &security.operator_token)
 }
 
 async fn issue_token(operator: &Client, role: Role, name: &str) -> anyhow::Result<String> {
@@ -142,6 +145,15 @@ async fn issue_token(operator: &Client, role: Role, name: &str) -> anyhow::Resul
 impl Stage {
     /// Starts a cluster and sets the alliance up in it. Nobody books yet.
     pub(crate) async fn set_up(run: &Run, options: Options) -> anyhow::Result<Self> {
+        Self::set_up_after(run, options, async |_, _| Ok(())).await
+    }
+
+    /// The same, after `prepare` has been given the empty cluster and its operator.
+    pub(crate) async fn set_up_after(
+        run: &Run,
+        options: Options,
+        prepare: impl AsyncFnOnce(&Cluster, &Client) -> anyhow::Result<()>,
+    ) -> anyhow::Result<Self> {
         let start_s = (wall_ms() / 1000).div_euclid(60) * 60;
         let seed = run.args.seed;
         let blueprint = Blueprint { seed, machines: MACHINES, start_s, days: DAYS, own_permille: 0 };
@@ -155,6 +167,8 @@ impl Stage {
             anyhow::ensure!(begun.elapsed() < UP_WITHIN, "the operator's token: {error}");
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
+
+        prepare(&cluster, &operator).await?;
 
         let alliance = Alliance::new(blueprint);
         setup::create(&operator, &alliance).await.context("creating the alliance")?;

@@ -64,10 +64,10 @@ struct Buyer {
     features_revision: u64,
 }
 
-/// What the alliance has turned on.
+/// What an order may rely on.
 #[derive(Clone, Copy, PartialEq)]
 struct Features {
-    has_preset: bool,
+    is_raised: bool,
     has_supplies: bool,
 }
 
@@ -260,7 +260,7 @@ impl Buyer {
     /// A node behind this revision could rightly refuse an order for a feature that it lacks.
     fn min_revision_of_quote(&mut self) -> u64 {
         let world = self.world.borrow();
-        let features = Features { has_preset: world.has_preset, has_supplies: world.has_supplies };
+        let features = Features { is_raised: world.is_raised, has_supplies: world.has_supplies };
 
         if self.features.replace(features) != Some(features) {
             self.features_revision = world.newest_revision();
@@ -293,7 +293,7 @@ impl Buyer {
         self.orders += 1;
         let scale = self.scale();
         let mut plain = order(&mut self.random, format!("{}-{}", self.who, self.orders), scale);
-        if self.world.borrow().has_preset && self.random.random_bool(0.5) {
+        if self.world.borrow().is_raised && self.random.random_bool(0.5) {
             let supply = self.random.random_bool(0.3).then_some(v1::MaterialSupply::BuyerSends);
             plain.options = Some(v1::OrderOptions {
                 material_supply: supply.unwrap_or_default().into(),

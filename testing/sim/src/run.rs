@@ -108,12 +108,12 @@ pub fn run(seed: u64, bug: Option<Bug>, tells: bool) -> Result<Summary, (Vec<Str
         .enable_random_order()
         .build();
     people(&mut sim, &world, &mut random, setting, cast);
-    // Three seeds in eight; the even one keeps the rules on through an upgrade.
+    // Three seeds in eight; in the even one, the staff work on bookings that the raise has migrated.
     if matches!(seed % 8, 2 | 3 | 7) {
         sim.client("staff", staff::run(world.clone(), seed));
         sim.client("purchaser", purchaser::run(world.clone(), seed));
     }
-    // Own work comes with and without those rules, and through an upgrade.
+    // Own work comes with and without the staff, and through an upgrade.
     if matches!(seed % 8, 3..=5) {
         for plant in 0..PLANTS.len() {
             sim.client(format!("planner-{plant}"), own::planner::run(world.clone(), plant, seed));

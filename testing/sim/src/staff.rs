@@ -1,4 +1,4 @@
-//! The companies' staff: they apply the recommended preset, and then take random fulfilment steps. The replay checks
+//! The companies' staff: they set up their plants, and then take random fulfilment steps. The replay checks
 //! custody, the causes of plant changes and the ledger after every entry.
 
 use crate::buyer::{client, options};
@@ -33,12 +33,14 @@ pub async fn run(world: Shared, seed: u64) -> turmoil::Result {
     let operator = client(options("operator:staff", random.random()), nodes, 1)?;
     let member = client(options("member:beta", random.random()), nodes, 2)?;
     let mut staff = Staff { world: world.clone(), operator, member, random };
+
+    let mut is_set_up = false;
     while !world.borrow().healed {
         tokio::time::sleep(Duration::from_millis(20)).await;
-        if world.borrow().has_preset {
+        if is_set_up {
             staff.advance_booking().await;
-        } else if world.borrow().founded {
-            staff.set_up().await;
+        } else if world.borrow().is_raised {
+            is_set_up = staff.set_up().await;
         }
     }
     Ok(())
@@ -54,32 +56,28 @@ impl Staff {
         is_done
     }
 
-    async fn set_up(&mut self) {
-        let review = self.random.random_range(0..3);
-        let preset = async |request_id| {
-            Ok(self
-                .operator
-                .apply_preset(v1::ApplyPresetRequest { request_id, name: "recommended".into() })
-                .await?
-                .header)
-        };
-        if self.write(preset).await {
-            self.world.borrow_mut().has_preset = true;
-            self.world.borrow_mut().tell(turmoil::elapsed(), "the recommended preset is applied");
-            let sites = vec![v1::Site { plant_id: PLANTS[1].into(), review, ..Default::default() }];
-            let company = Some(v1::Company { sites, ..Default::default() });
-            self.write(async |request_id| {
-                Ok(self.member.put_company(v1::PutCompanyRequest { request_id, company }).await?.header)
-            })
-            .await;
-
-            let mut has_supplies = true;
-            for plant in 0..PLANTS.len() {
-                has_supplies &= self.list_supplies(plant).await;
-                self.offer_overtime(plant).await;
-            }
-            self.world.borrow_mut().has_supplies = has_supplies;
+    /// Sets how one plant reviews its jobs, and has both offer supplies and overtime. Returns false if no node has answered.
+    async fn set_up(&mut self) -> bool {
+        // Each write is tried only once, so they wait for a leader.
+        if self.operator.get_policy(v1::GetPolicyRequest::default()).await.is_err() {
+            return false;
         }
+
+        let review = self.random.random_range(0..3);
+        let sites = vec![v1::Site { plant_id: PLANTS[1].into(), review, ..Default::default() }];
+        let company = Some(v1::Company { sites, ..Default::default() });
+        self.write(async |request_id| {
+            Ok(self.member.put_company(v1::PutCompanyRequest { request_id, company }).await?.header)
+        })
+        .await;
+
+        let mut has_supplies = true;
+        for plant in 0..PLANTS.len() {
+            has_supplies &= self.list_supplies(plant).await;
+            self.offer_overtime(plant).await;
+        }
+        self.world.borrow_mut().has_supplies = has_supplies;
+        true
     }
 
     async fn list_supplies(&mut self, plant: usize) -> bool {

@@ -179,6 +179,7 @@ impl Storm {
     /// Restarts nodes of the previous release: one at a time once an upgraded node leads, and all when the storm is over.
     fn upgrade_nodes(&mut self, sim: &mut Sim<'_>, storms: bool) {
         let now = sim.elapsed();
+        self.world.borrow_mut().note_raise();
         let is_held_back = self.world.borrow_mut().note_upgrading_leader();
         if is_held_back && self.next_upgrade.is_none() {
             let pause_ms = self.random.random_range(0..UPGRADE_PAUSE_MAX_MS);

@@ -85,8 +85,8 @@ pub struct World {
     pub echoes: usize,
     /// The alliance is registered.
     pub founded: bool,
-    /// The fulfilment rules are on.
-    pub has_preset: bool,
+    /// The format is this release's. Until then the alliance has no jobs or transfers, and the raise migrates its bookings.
+    pub is_raised: bool,
     /// Every plant has a price list.
     pub has_supplies: bool,
     /// The terms in which an upgraded node led in the previous format, each with an index after which all entries are that
@@ -137,7 +137,7 @@ impl World {
             history: History::default(),
             echoes: 0,
             founded: false,
-            has_preset: false,
+            is_raised: false,
             has_supplies: false,
             upgrading_terms: BTreeMap::new(),
             healed: false,
@@ -179,6 +179,13 @@ impl World {
         let state = handle.map(|handle| handle.state());
         let bookings = state.iter().flat_map(|view| view.state.0.bookings().values());
         bookings.map(|booking| booking.revision).max().unwrap_or(0)
+    }
+
+    /// Notes that a node has applied the raise to this release's format.
+    pub fn note_raise(&mut self) {
+        let mut running = self.nodes.iter().filter_map(|node| node.handle.as_ref());
+        self.is_raised = self.is_raised
+            || running.any(|handle| handle.with_view(|view| view.state.0.format()) == Format::NEWEST);
     }
 
     /// Whether an upgraded node leads while the format is still the previous one. Notes where its entries begin.

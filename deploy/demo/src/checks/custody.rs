@@ -17,7 +17,7 @@ pub async fn gather(operator: &Client, bookings: &[Booking]) -> Result<Vec<Fulfi
     stream::iter(reads).buffered(16).map_ok(|read| read.fulfilment.unwrap_or_default()).try_collect().await
 }
 
-/// Checks one booking that was made under the fulfilment rules.
+/// Checks one booking.
 pub fn judge(booking: &Fulfilment) -> Vec<Fault> {
     let mut faults = Vec::new();
     let mut require =

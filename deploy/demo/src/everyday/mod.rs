@@ -1,12 +1,10 @@
-//! An alliance in everyday use: the recommended preset, own orders, overtime and price lists.
+//! An alliance in everyday use: own orders, overtime and price lists.
 
 pub mod overtime;
 pub mod own;
 pub mod supplies;
 
 use crate::alliance::{Alliance, Blueprint};
-use crate::patience::PATIENCE;
-use crate::setup;
 use anyhow::Context as _;
 use millpool_cli::client::Client;
 use own::Planners;
@@ -19,8 +17,6 @@ pub async fn set_up(
 ) -> anyhow::Result<Planners> {
     let plant = alliance.plants.first().context("the alliance has no plant")?;
 
-    setup::wait_for_format(operator, PATIENCE).await?;
-    setup::apply_preset(operator).await.context("applying the recommended preset")?;
     overtime::offer(operator, alliance, &plant.id).await.context("offering overtime")?;
     supplies::offer(operator, alliance, &plant.id).await.context("entering price lists")?;
 

@@ -72,7 +72,7 @@ impl Plan {
     fn of(state: &State) -> Plan {
         let mut plan = Plan { now: state.now(), freeze_s: state.policy().freeze_s, ..Plan::default() };
         for own in state.own_plans().iter().filter_map(|(member, _)| state.own_plan(member)) {
-            if state.tracks_floor() && own.plan.next_due <= state.now() + 60 {
+            if own.plan.next_due <= state.now() + 60 {
                 plan.reviewed.push(own.book.member.to_string());
             }
             for of in own.orders() {
