@@ -67,7 +67,7 @@ bench-kernels: setup ## The solver's inner loops, with criterion; a filter in KE
 
 # ---- Three coordinators ----
 
-bench-load: build ## Bookings, quotes and reads under the recommended preset, with own orders, overtime and supplies
+bench-load: build ## Bookings, quotes and reads, with own orders, overtime and supplies
 	@$(LOAD_TOOL) cluster --everyday $(POOL) --clients 1,64 --seconds 5 $(LOAD_END)
 	@$(LOAD_TOOL) cluster --everyday $(POOL) --clients 64 --seconds 5 --no-fastest $(LOAD_END)
 

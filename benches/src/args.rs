@@ -242,10 +242,10 @@ pub(crate) struct Promises {
     /// Also compute the solver's lower bound on the money for the orders that `millpool` has completed
     #[arg(long)]
     pub(crate) bound: bool,
-    /// The service level of the policy `millpool` and its ablations, in place of the preset's
+    /// The service level of the policy `millpool` and its ablations, in place of the recommended one
     #[arg(long, value_name = "BASIS_POINTS")]
     pub(crate) service_level: Option<u32>,
-    /// Its charge for a plant change, in place of the preset's
+    /// Its charge for a plant change, in place of the recommended one
     #[arg(long, value_name = "FEN")]
     pub(crate) plant_change: Option<u32>,
     /// Write the live plan of each day into this folder, for millpool-solve
@@ -323,13 +323,13 @@ pub(crate) enum Contender {
     FirstCome,
     /// Optimised, with a flat reserve and no learning
     Flat,
-    /// The recommended preset
+    /// The recommended settings
     Millpool,
     /// First come, first served, with the flat reserve that gives the mean promised lead time of `millpool`
     Matched,
-    /// The preset's reserves, learning and repairs; nothing is optimised, and new orders move no work
+    /// Millpool's reserves, learning and repairs; nothing is optimised, and new orders move no work
     Reserves,
-    /// The preset without the integer program
+    /// Millpool without the integer program
     Search,
 }
 

@@ -45,8 +45,14 @@ pub(crate) fn lend_overtime(state: &mut State, mut offer: v1::Offer) -> Result<(
     apply(state, state.now(), command).map(drop)
 }
 
-pub(crate) fn set_rules(state: &mut State, rules: Rules) -> Result<(), Refusal> {
-    let policy = Policy { fulfilment: Some(rules.into()), ..state.policy().clone() };
+/// The recommended rules, but with a flat reserve and without learned times.
+pub(crate) fn flat_rules() -> Rules {
+    Rules { service_level_bp: 0, learn_times: false, ..Rules::recommended() }
+}
+
+/// Replaces the policy's rules and its flat reserve.
+pub(crate) fn set_rules(state: &mut State, rules: Rules, promise_slack_s: i64) -> Result<(), Refusal> {
+    let policy = Policy { fulfilment: Some(rules.into()), promise_slack_s, ..state.policy().clone() };
     apply(state, state.now(), Command::PutPolicy { expected_revision: policy.revision, policy }).map(drop)
 }
 

@@ -6,7 +6,6 @@ use crate::report::Results;
 use crate::targets;
 use anyhow::{Context as _, ensure};
 use millpool_alliance::command::Happening;
-use millpool_alliance::fulfilment::Rules;
 use millpool_alliance::own::{
     HORIZON_S, Link, MachineSettings, OwnChange, OwnOrder, OwnStatus, OwnStep, PlantSettings, Stated,
 };
@@ -117,8 +116,7 @@ impl Bench {
         let (machines, demo) = (MACHINES + args.machines, Blueprint::demo(args.seed, START_S));
         let mut alliance = Alliance::new(Blueprint { machines, days: 92, own_permille: 0, ..demo });
         alliance.machines[..MACHINES].iter_mut().for_each(|machine| machine.plant_id = PLANT.into());
-        let mut empty = direct::register(&alliance)?;
-        direct::set_rules(&mut empty, Rules::recommended())?;
+        let empty = direct::register(&alliance)?;
         Ok(Bench { alliance, empty, member: MemberId::trusted(PLANT), results: Results::new(args.machines) })
     }
 

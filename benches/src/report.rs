@@ -20,7 +20,7 @@ pub(crate) struct Results {
     pub(crate) solver: Option<Solver>,
     /// Whether clients preferred the leader.
     leader_preferred: bool,
-    /// Whether the alliance had the preset, own orders, overtime and supplies.
+    /// Whether the alliance had own orders, overtime and supplies.
     everyday: bool,
     /// Whether no order asked for the fastest option.
     no_fastest: bool,
@@ -175,7 +175,7 @@ pub(crate) fn table(results: &Results) -> String {
         text.push(failovers(&results.failovers));
     }
     if results.everyday {
-        text.push("with the recommended preset, own orders, overtime and supplies".to_owned());
+        text.push("with own orders, overtime and supplies".to_owned());
     }
     if results.no_fastest {
         text.push("no order asked for the fastest option".to_owned());

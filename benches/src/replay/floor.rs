@@ -36,10 +36,7 @@ pub(super) struct Floor {
 #[derive(Clone)]
 struct Run {
     start: i64,
-    /// Its machine time if it follows the plan, seconds.
-    stated_s: i64,
-    /// None if it follows the plan.
-    real: Option<Running>,
+    real: Running,
 }
 
 impl Floor {
@@ -51,8 +48,8 @@ impl Floor {
     /// Adjusts running operations to their machines' open time. Call it after a change of the
     /// state, before time passes.
     pub(super) fn reconcile(&mut self, state: &State) {
-        for real in self.runs.values_mut().filter_map(|run| run.real.as_mut()) {
-            real.reconcile(state);
+        for run in self.runs.values_mut() {
+            run.real.reconcile(state);
         }
     }
 
@@ -81,7 +78,7 @@ impl Floor {
     pub(super) fn decline(&mut self, scenario: &Scenario, state: &mut State) -> anyhow::Result<()> {
         let mut commands = Vec::new();
         for lot in state.open_bookings() {
-            let Some(fate) = scenario.fates.get(&lot.order.reference) else { continue };
+            let fate = scenario.fate(&lot.order);
             for job in state.traveller(lot.id).into_iter().flat_map(|traveller| &traveller.jobs) {
                 let is_fated = job.lot == lot.id
                     && job.stage == JobStage::Accepted
@@ -111,7 +108,7 @@ impl Floor {
         let near = || station.line.iter().take_while(|o| o.start <= until);
         if let Some(running) = near().find(|o| o.phase == Phase::Running) {
             let run = self.runs.get(&running.operation()?)?;
-            let at = run.real.as_ref().map_or(Some(running.end), Running::reports_at)?;
+            let at = run.real.reports_at()?;
             return (at <= until).then_some((at, station, running));
         }
         let has_part = |o: &Occupation| {
@@ -146,17 +143,13 @@ impl Floor {
             let run = self.start(scenario, station, o, lot, operation as usize, at);
             self.runs.insert((booking, operation), run);
             Happening::Started { booking, operation }
-        } else if let Some(expected_end) = self
-            .runs
-            .get_mut(&(booking, operation))?
-            .real
-            .as_mut()
-            .and_then(|real| real.take_warning(station, at))
+        } else if let Some(expected_end) =
+            self.runs.get_mut(&(booking, operation))?.real.take_warning(station, at)
         {
             Happening::Progress { booking, operation, pieces_good: 0, expected_end, left: None }
         } else {
-            let Run { start, stated_s, real } = self.runs.remove(&(booking, operation))?;
-            let measured_s = real.map_or(stated_s, |real| real.measured_s());
+            let Run { start, real } = self.runs.remove(&(booking, operation))?;
+            let measured_s = real.measured_s();
             self.worked.push((station.id().clone(), Window::new(start, at)));
             *self.standard_s_by_end.entry(at).or_default() += standard_s(&lot.order, operation as usize);
             self.busy_s += measured_s;
@@ -195,11 +188,8 @@ impl Floor {
         *self.extra_changeovers_fen.entry(lot.id).or_default() +=
             station.changeover_fen(changeover_s) - station.changeover_fen(o.changeover_s);
         let stated_s = price::reckon(operation, lot.order.quantity, machine).work_s;
-        let real = scenario.fates.get(&lot.order.reference).map(|fate| {
-            let work_s = o.changeover_s + (stated_s as f64 * fate.factors[k]).ceil() as i64;
-            Running::start(station, o, at, work_s, operation.setup_s, scenario)
-        });
-        Run { start: at, stated_s: changeover_s + stated_s, real }
+        let work_s = o.changeover_s + (stated_s as f64 * scenario.fate(&lot.order).factors[k]).ceil() as i64;
+        Run { start: at, real: Running::start(station, o, at, work_s, operation.setup_s, scenario) }
     }
 }
 

@@ -35,7 +35,8 @@ mod time_errors;
 mod turns;
 mod work;
 
-use crate::args::Replay;
+use crate::args::{Condition, Replay};
+use crate::direct;
 use anyhow::{Context as _, anyhow};
 use scenario::Scenario;
 use serde::Serialize;
@@ -43,6 +44,7 @@ use simulation::Policy;
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
+use time_errors::TimeErrors;
 
 /// The utilisation that the modelled alliance reports, percent.
 const REPORTED_UTILISATION: f64 = 78.0;
@@ -128,6 +130,11 @@ fn level(args: &Replay, demand: u32) -> anyhow::Result<Level> {
     if let Some(days) = args.breakdown_days {
         scenario.redraw_breakdowns(days);
     }
+    let exact = TimeErrors::LogNormal { sigma: 0.0 };
+    scenario.fates = reality::draw(&mut scenario.orders, Condition::Exact, &exact, args.seed);
+    let reserve_s = scenario.empty.policy().promise_slack_s;
+    direct::set_rules(&mut scenario.empty, direct::flat_rules(), reserve_s)?;
+
     let (first_come, _) = simulation::run(&scenario, Policy::FirstCome)?;
     done(SERIES[0]);
     let (millpool, end) = simulation::run(

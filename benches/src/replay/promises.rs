@@ -1,4 +1,4 @@
-//! The replay with wrong times: promises kept, plant changes, lead time and cost under the fulfilment rules.
+//! The replay with wrong times: promises kept, plant changes, lead time and cost.
 
 mod calibration;
 mod case;

@@ -37,7 +37,7 @@ pub(super) struct Fate {
     pub(super) material_delay_s: i64,
 }
 
-/// By order reference. An order without a fate goes as planned.
+/// By order reference.
 pub(super) type Fates = BTreeMap<String, Fate>;
 
 /// Draws the fates of `orders`, and turns some into repeats. Half the variance of a log-normal error belongs to the part, and repeats

@@ -2,7 +2,7 @@
 
 use super::own_jobs::{self, OwnJob};
 use super::percent;
-use super::reality::Fates;
+use super::reality::{Fate, Fates};
 use super::time_errors::TimeErrors;
 use crate::args::{OwnWork, Reports};
 use crate::direct::{self, START_S};
@@ -118,6 +118,10 @@ impl Scenario {
         overtime::offers(&self.alliance)
             .into_iter()
             .try_for_each(|offer| direct::lend_overtime(&mut self.empty, offer))
+    }
+
+    pub(super) fn fate(&self, order: &Order) -> &Fate {
+        &self.fates[&order.reference]
     }
 
     pub(super) fn seed(&self) -> u64 {

@@ -30,13 +30,13 @@ pub(super) fn next(scenario: &Scenario, state: &State) -> Option<Shipment> {
 
 /// Whether the pieces for an operation are at its plant.
 pub(super) fn has_arrived(state: &State, lot: BookingId, operation: u32) -> bool {
-    state.traveller(lot).is_none_or(|traveller| open_leg(traveller, lot, operation).is_none())
+    state.traveller(lot).is_some_and(|traveller| open_leg(traveller, lot, operation).is_none())
 }
 
 /// Whether a lot's buyer has forgotten its material, and has not been reminded yet.
 pub(super) fn is_forgotten(scenario: &Scenario, lot: &Booking) -> bool {
     // A report of missing material sets the release.
-    lot.order.release == 0 && scenario.fates.get(&lot.order.reference).is_some_and(|it| it.has_late_material)
+    lot.order.release == 0 && scenario.fate(&lot.order).has_late_material
 }
 
 /// The transfer to an operation that is on the road, or else the one that has yet to leave.
@@ -60,14 +60,14 @@ fn next_of(scenario: &Scenario, state: &State, lot: &Booking) -> Option<Shipment
         return Some(shipment(Action::Send, leg.ready_at));
     }
 
-    let fate = scenario.fates.get(&lot.order.reference).filter(|_| !is_forgotten(scenario, lot))?;
-    Some(shipment(Action::Send, leg.send_by.min(job.offer_at + fate.packing_s)))
+    let packed_at = job.offer_at + scenario.fate(&lot.order).packing_s;
+    (!is_forgotten(scenario, lot)).then(|| shipment(Action::Send, leg.send_by.min(packed_at)))
 }
 
 fn arrival(scenario: &Scenario, state: &State, lot: &Booking, leg: &Transfer) -> Option<i64> {
     let Some(from) = &leg.from.plant else {
-        let fate = scenario.fates.get(&lot.order.reference)?;
-        return Some(state.material_arrives(&lot.order, leg.sent_at) + fate.material_delay_s);
+        let delay_s = scenario.fate(&lot.order).material_delay_s;
+        return Some(state.material_arrives(&lot.order, leg.sent_at) + delay_s);
     };
 
     let to = state.plants().get(leg.to.plant.as_ref()?)?;

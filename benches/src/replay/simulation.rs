@@ -14,8 +14,8 @@ use anyhow::{Context as _, ensure};
 use millpool_alliance::command::Happening;
 use millpool_alliance::window::ceil_tick;
 use millpool_alliance::{
-    Booking, BookingId, Command, MachineId, MemberId, Move, Order, PlanFigures, PlanKind, PrincipalId, State,
-    Status, Terms, Window, invariants,
+    Booking, BookingId, Command, MachineId, MemberId, Move, Order, PlanFigures, PlanKind, State, Status,
+    Terms, Window, invariants,
 };
 use millpool_scheduler_planner::optimise::{Optimiser, Problem};
 use millpool_scheduler_planner::pool::Pool;
@@ -97,8 +97,10 @@ pub(super) fn run(scenario: &Scenario, policy: Policy) -> anyhow::Result<(Measur
 
     let Simulation { state, floor, booked, .. } = simulation;
     let lead_s: i64 = booked.iter().map(|(lot, _)| lot.promise.by - lot.created_at).sum();
-    let accepted = state.bookings().len() as i64;
-    let kept = completed(&state).filter(|booking| booking.lateness_s() == Some(0)).count();
+    let orders = || state.bookings().values().filter(|lot| lot.id.lot() == 0);
+    let is_on_time = |lot: &Arc<Booking>| lot.status == Status::Completed && lot.lateness_s() == Some(0);
+    let accepted = orders().count() as i64;
+    let kept = orders().filter(|first| state.lots(&first.id).iter().all(is_on_time)).count();
     let cost_fen: i64 = completed(&state).map(|booking| state.cost_of(booking, 0)).sum();
     let measures = Measures {
         utilisation: scenario.utilisation(in_period.standard_s_in(scenario.period)),
@@ -165,9 +167,6 @@ fn outage_reports(scenario: &Scenario, outage: Window) -> Vec<(i64, Happening)> 
         expected_until,
         is_over: false,
     };
-    if scenario.fates.is_empty() {
-        return vec![(outage.start, down(outage.end))];
-    }
     if scenario.reports == Reports::StartFinish {
         return vec![(outage.start, down(0))];
     }
@@ -306,7 +305,6 @@ impl<'a> Simulation<'a> {
     }
 
     fn next_reaction(&self) -> Option<(i64, Reaction)> {
-        self.scenario.fates.first_key_value()?;
         let due = [
             self.own_floor.next(&self.state).map(|(at, machine)| (at, Reaction::OwnReport(machine))),
             shipping::next(self.scenario, &self.state).map(|it| (it.at, Reaction::Shipment(it))),
@@ -353,8 +351,7 @@ impl<'a> Simulation<'a> {
 
     /// Books an order, unless the planner finds no time for it.
     fn book(&mut self, order: &Arc<Order>) -> anyhow::Result<()> {
-        let fate = self.scenario.fates.get(&order.reference);
-        let buyer = fate.map_or_else(|| PrincipalId::trusted("buyer"), |fate| fate.buyer.clone());
+        let buyer = self.scenario.fate(order).buyer.clone();
         let (now, mut order) = (self.state.now(), Order::clone(order));
         self.state.add_learned_times(&buyer, &mut order);
         let order = &Arc::new(order);

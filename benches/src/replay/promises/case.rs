@@ -1,13 +1,13 @@
 //! What a row simulates: a setting, which gives the scenario, and a policy.
 
 use crate::args::{Condition, Contender, DueDates, OwnWork, PaidOvertime, Promises, Reports};
-use crate::direct::apply;
+use crate::direct;
 use crate::replay::scenario::Scenario;
 use crate::replay::simulation::{Policy, Simulation};
 use crate::replay::time_errors::TimeErrors;
 use crate::replay::{due_dates, reality};
+use millpool_alliance::Refusal;
 use millpool_alliance::fulfilment::Rules;
-use millpool_alliance::{Command, Refusal};
 use millpool_demo::alliance::DAY_S;
 use serde::Serialize;
 
@@ -69,30 +69,26 @@ impl Case {
         args: &Promises,
         scenario: &'a Scenario,
     ) -> Result<Simulation<'a>, Refusal> {
-        let (mut state, rules) = (scenario.empty.clone(), self.rules(args));
-        let mut policy = state.policy().clone();
-        policy.fulfilment = Some(rules.into());
-        if let Some(minutes) = self.reserve_minutes {
-            policy.promise_slack_s = 60 * i64::from(minutes);
-        }
+        let mut state = scenario.empty.clone();
+        let reserve_s =
+            self.reserve_minutes.map_or(state.policy().promise_slack_s, |minutes| 60 * i64::from(minutes));
 
-        let command = Command::PutPolicy { expected_revision: policy.revision, policy };
-        apply(&mut state, scenario.empty.now(), command)?;
+        direct::set_rules(&mut state, self.rules(args), reserve_s)?;
         Ok(Simulation::new(scenario, state, self.planning(args)))
     }
 
     fn rules(self, args: &Promises) -> Rules {
-        let preset = Rules::recommended();
-        let plant_change_fen = args.plant_change.unwrap_or(preset.plant_change_fen);
+        let recommended = Rules::recommended();
+        let plant_change_fen = args.plant_change.unwrap_or(recommended.plant_change_fen);
 
         match self.policy {
             Contender::FirstCome | Contender::Matched | Contender::Flat => {
-                Rules { service_level_bp: 0, plant_change_fen, learn_times: false, ..preset }
+                Rules { plant_change_fen, ..direct::flat_rules() }
             }
             Contender::Reserves | Contender::Search | Contender::Millpool => Rules {
-                service_level_bp: args.service_level.unwrap_or(preset.service_level_bp),
+                service_level_bp: args.service_level.unwrap_or(recommended.service_level_bp),
                 plant_change_fen,
-                ..preset
+                ..recommended
             },
         }
     }

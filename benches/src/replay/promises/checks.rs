@@ -8,10 +8,10 @@ use crate::targets::{self, Outcome};
 /// The outcomes of one of `rows`.
 pub(super) fn outcomes(args: &Promises, row: &Row, rows: &[Row]) -> Vec<Outcome> {
     let (setting, totals) = (row.case.setting, &row.totals);
-    let is_preset =
+    let is_recommended =
         row.case.policy == Contender::Millpool && args.service_level.or(args.plant_change).is_none();
     let is_full_size = args.replay.machines == 60 && args.seeds >= 5 && totals.orders > 0;
-    if !is_preset || !is_full_size || args.time_error != 30 {
+    if !is_recommended || !is_full_size || args.time_error != 30 {
         return Vec::new();
     }
     let is_main = (setting.demand, setting.breakdown_days, setting.own_work) == (40, 21, OwnWork::Orders)
