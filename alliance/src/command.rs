@@ -481,7 +481,7 @@ impl Happening {
     }
 
     /// Whether it is about a plant's own order.
-    pub fn is_of_own_order(&self) -> bool {
+    pub(crate) fn is_of_own_order(&self) -> bool {
         self.booking().is_some_and(|id| id.own_number().is_some())
     }
 
@@ -518,6 +518,15 @@ pub struct Disturbed {
     pub window: Window,
 }
 
+/// An agent's event that changed nothing.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RefusedEvent {
+    /// Its number in the outbox.
+    pub seq: u64,
+    /// Why.
+    pub reason: Message,
+}
+
 /// What was done.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reply {
@@ -540,7 +549,7 @@ pub enum Reply {
     /// The plan was committed; so many operations moved.
     Plan(u32),
     /// The highest sequence number applied, and which events changed nothing, and why.
-    Applied(u64, Vec<(u64, String)>),
+    Applied(u64, Vec<RefusedEvent>),
     /// The session, and the number of the command in it that was put on record; 0 for none.
     Remote(SessionId, u32),
     /// The catalogue as stored.

@@ -13,6 +13,7 @@ use crate::base::encoding::{self, Encode};
 use crate::base::format::Format;
 use crate::base::id::{BookingId, MachineId, MemberId, PrincipalId};
 use crate::base::refusal::Refusal;
+use crate::command::Changes;
 use crate::fulfilment::Traveller;
 use crate::ledger::Body;
 use crate::orders::booking::{Booking, Status};
@@ -29,6 +30,12 @@ pub fn bytes_of(value: &impl Encode) -> usize {
 
 pub fn enter(state: &mut State, revision: u64, at: i64) {
     state.enter(revision, at);
+}
+
+pub fn pass_time(state: &mut State, revision: u64, at: i64) -> Changes {
+    state.enter(revision, at);
+    state.keep();
+    std::mem::take(&mut state.changes)
 }
 
 pub fn status_before_entry(state: &State, id: &BookingId) -> Option<Status> {

@@ -325,7 +325,7 @@ impl Alliance {
         let event = Event { seq: *seq, at, machine: machine_id(machine), what };
         match self.ok(operator(), Command::Report { plant, outbox, events: vec![event], sources: Vec::new() })
         {
-            Reply::Applied(_, refused) => refused.into_iter().next().map(|(_, why)| why),
+            Reply::Applied(_, refused) => refused.into_iter().next().map(|event| event.reason.to_string()),
             other => panic!("applied, not {other:?}"),
         }
     }

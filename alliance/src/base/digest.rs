@@ -1,6 +1,6 @@
 //! The hash function behind the state hash. [`crate::encoding`] defines its input.
 
-use std::hash::{Hash, Hasher};
+use std::hash::Hasher;
 
 /// Folded multiplication (as in wyhash, <https://github.com/wangyi-fudan/wyhash>): a word at a time, no seed,
 /// so the same on every node.
@@ -55,9 +55,9 @@ impl Hasher for Fold {
     }
 }
 
-/// The hash of one value by its [`Hash`] implementation, which may change between builds. Anything that is stored or compared
-/// between nodes uses [`crate::encoding::checksum`].
-pub fn hash_of(value: &impl Hash) -> u64 {
+/// The hash of one value by its `Hash` implementation.
+#[cfg(test)]
+pub(crate) fn hash_of(value: &impl std::hash::Hash) -> u64 {
     let mut hasher = Fold::default();
     value.hash(&mut hasher);
     hasher.finish()

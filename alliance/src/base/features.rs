@@ -224,6 +224,8 @@ features! {
         FeishuKind,
         /// A reported reason never counts as one of the state machine's own causes.
         ReportedCauses,
+        /// After a cancellation during an operation, its plant returns only the pieces that it has had.
+        ReturnsHeldPieces,
     }
 }
 

@@ -30,7 +30,7 @@ impl Format {
     /// The format of version 0.4.0.
     pub const V20: Format = Format(20);
     /// The format of version 0.5.0.
-    pub const V21: Format = Format(21);
+    pub(crate) const V21: Format = Format(21);
     /// Every format that this release reads, oldest first.
     pub const ALL: &[Format] =
         &[Self::V14, Self::V15, Self::V16, Self::V17, Self::V18, Self::V19, Self::V20, Self::V21];

@@ -5,9 +5,9 @@
 //! given after an earlier restoration from the same backup.
 
 /// Booking ids that a restored alliance leaves out.
-pub const BOOKINGS_SKIPPED: u64 = 1_000_000;
+pub(crate) const BOOKINGS_SKIPPED: u64 = 1_000_000;
 /// Revisions that a restored alliance leaves out.
-pub const REVISIONS_SKIPPED: u64 = 1_000_000_000;
+pub(crate) const REVISIONS_SKIPPED: u64 = 1_000_000_000;
 /// Booking ids, and revisions, for each second since the Unix epoch at which an alliance is restored: it gives none below.
 pub(crate) const BOOKINGS_A_SECOND: u64 = 100;
 const REVISIONS_A_SECOND: u64 = 10_000;

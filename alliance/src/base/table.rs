@@ -210,7 +210,8 @@ impl<K: Ord + Clone + Encode, V: Clone + Encode> Table<K, V> {
     }
 
     /// [`Table::checksum`] without the cached row hashes. O(n).
-    pub fn recomputed_checksum(&self) -> u64 {
+    #[cfg(test)]
+    fn recomputed_checksum(&self) -> u64 {
         self.iter().fold(0, |sum, (key, value)| sum ^ checksum(&(key, value)))
     }
 }

@@ -144,7 +144,7 @@ impl Windows {
     }
 
     /// When the machine opens next, if it is closed at `from`.
-    pub fn opens_after(&self, from: i64) -> Option<i64> {
+    pub(crate) fn opens_after(&self, from: i64) -> Option<i64> {
         let next = self.0.get(self.0.partition_point(|w| w.end <= from))?;
         Some(next.start).filter(|start| *start > from)
     }

@@ -148,7 +148,7 @@ impl Offer {
     }
 
     /// Refuses an offer that lends nothing, too many pieces, or a time that cannot be.
-    pub fn check_open(&self) -> Result<(), Refusal> {
+    pub(crate) fn check_open(&self) -> Result<(), Refusal> {
         within("offer.open (count)", self.open.len() as i64, 1, OFFER_WINDOWS_MAX as i64)?;
         self.open.iter().try_for_each(|w| sane("offer.open", w))
     }

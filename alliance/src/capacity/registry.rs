@@ -222,7 +222,7 @@ impl Machine {
     }
 
     /// The family that an operation of `family` leaves it set up for: none, if it has no families.
-    pub fn family_for<'a>(&self, family: &'a str) -> &'a str {
+    pub(crate) fn family_for<'a>(&self, family: &'a str) -> &'a str {
         if self.setup_families.is_empty() { "" } else { family }
     }
 

@@ -123,7 +123,7 @@ impl State {
     }
 
     /// The sigma of the logarithm of actual over planned time, shrunk toward `prior_permille`.
-    pub fn time_spread_permille(&self, prior_permille: i64) -> i64 {
+    pub(crate) fn time_spread_permille(&self, prior_permille: i64) -> i64 {
         let series = self.time_series(SeriesKind::Errors, "").filter(|_| self.learns_times());
         series.map_or(prior_permille, |series| series.shrunk(prior_permille, SPREAD_PRIOR_WEIGHT))
     }

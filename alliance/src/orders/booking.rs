@@ -194,6 +194,22 @@ pub struct Disturbance {
     pub cause: Option<DisturbanceCause>,
 }
 
+impl Disturbance {
+    /// The cause to show. It also recognises those that were stored only as English text.
+    pub fn shown_cause(&self) -> Option<DisturbanceCause> {
+        self.cause.or_else(|| DisturbanceCause::of_english(&self.reason))
+    }
+
+    /// Whether the member on whose machine it is recorded did not cause it, and so owes nothing for it.
+    pub(crate) fn is_blameless(&self) -> bool {
+        use DisturbanceCause::*;
+        let blameless =
+            [JobDeclined, NewTimes, MaterialMissing, AllianceHolidays, EarlierJobStopped, OvertimeDropped];
+
+        self.cause.is_some_and(|cause| blameless.contains(&cause))
+    }
+}
+
 /// One lot of a buyer's order. Most bookings are one lot; [`crate::lots`] puts several together.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Booking {

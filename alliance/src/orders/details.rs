@@ -116,7 +116,7 @@ pub fn is_opaque_name(name: &str) -> bool {
 }
 
 /// The kind of a file, if formats before 18 refuse its name. They take Creo's `part.prt.3` for a numbered NC program.
-pub fn file_of_format_18(name: &str) -> Option<&'static str> {
+pub(crate) fn file_of_format_18(name: &str) -> Option<&'static str> {
     ends_in(name, &OPAQUE_EXTENSIONS).then_some("a CAD file, an archive or a .i program")
 }
 

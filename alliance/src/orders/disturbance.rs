@@ -1,6 +1,5 @@
 //! The precise causes of disturbances.
 
-use super::booking::Disturbance;
 use millpool_messages::{Message, msg};
 use std::sync::LazyLock;
 
@@ -129,20 +128,8 @@ impl DisturbanceCause {
         MESSAGES.iter().find(|(_, known)| known.id() == message.id()).map(|(cause, _)| *cause)
     }
 
-    /// The cause to show. It also recognises those that were stored only as English text.
-    pub fn shown(disturbance: &Disturbance) -> Option<Self> {
-        let by_text = || MESSAGES.iter().find(|(_, message)| message.english() == disturbance.reason);
-        disturbance.cause.or_else(|| by_text().map(|(cause, _)| *cause))
+    /// The cause that a text from before format 17 stands for.
+    pub(super) fn of_english(text: &str) -> Option<Self> {
+        MESSAGES.iter().find(|(_, message)| message.english() == text).map(|(cause, _)| *cause)
     }
-}
-
-/// Whether the member on whose machine a disturbance is recorded did not cause it, and so owes nothing for it.
-pub(crate) fn is_blameless(disturbance: &Disturbance) -> bool {
-    use DisturbanceCause::*;
-    matches!(
-        disturbance.cause,
-        Some(
-            JobDeclined | NewTimes | MaterialMissing | AllianceHolidays | EarlierJobStopped | OvertimeDropped
-        )
-    )
 }

@@ -92,7 +92,7 @@ impl<'a> Whole<'a> {
     }
 
     /// Pieces missing from a short delivery that the buyer has not accepted. Refused if there is no such thing.
-    pub fn shortfall(&self) -> Result<i64, Refusal> {
+    pub(crate) fn shortfall(&self) -> Result<i64, Refusal> {
         let missing = self.delivery().map(|delivery| self.quantity() - delivery.pieces_good);
         let standing = match missing {
             None => msg!(

@@ -186,11 +186,6 @@ impl Order {
         features.into_iter().find(|(is_used, _)| *is_used).map(|(_, name)| name)
     }
 
-    /// The format that it needs and a feature that needs it; `None` if every format can store it.
-    pub fn required_format(&self, now: i64) -> Option<(Format, &'static str)> {
-        self.required_feature(now).map(|(feature, what)| (feature.since(), what))
-    }
-
     /// The newest feature that it needs, and the part of it that does.
     pub(crate) fn required_feature(&self, now: i64) -> Option<(Feature, &'static str)> {
         if self.supplies.any() {

@@ -36,11 +36,6 @@ impl Pieces {
         })
     }
 
-    /// Run time of one piece on its machine, seconds, rounded up.
-    pub fn each_s(&self) -> i64 {
-        self.run_ms.div_ceil(self.speed_permille.max(1)).into()
-    }
-
     /// When the last piece is done, on a tick, if the changeover begins at `start`. None if the machine is closed at `start`
     /// or the open time runs out. O(log n + windows crossed).
     pub fn finish(&self, open: &Windows, start: i64, changeover_s: i64) -> Option<i64> {

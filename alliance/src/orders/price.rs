@@ -142,7 +142,7 @@ pub fn sum<'a>(lots: impl IntoIterator<Item = (&'a Price, &'a Carbon)>) -> (Pric
 }
 
 /// Price and carbon of making `order` on `chain`, one machine with its plant an operation.
-pub fn of_chain(policy: &Policy, order: &Order, chain: &[(&Machine, &Plant)]) -> (Price, Carbon) {
+pub(crate) fn of_chain(policy: &Policy, order: &Order, chain: &[(&Machine, &Plant)]) -> (Price, Carbon) {
     let mut price = Price::default();
     let mut carbon = Carbon::default();
     let mut factors: Vec<(&str, u32)> = Vec::new();

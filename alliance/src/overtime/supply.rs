@@ -40,7 +40,7 @@ impl State {
     }
 
     /// A machine's periods that overlap a window, bought or not.
-    pub fn overtime_periods(&self, machine: &MachineId, during: Window) -> &[Period] {
+    pub(crate) fn overtime_periods(&self, machine: &MachineId, during: Window) -> &[Period] {
         let periods = self.overtime.supplies.get(machine).map_or(&[][..], |supply| &supply.periods);
         let periods = &periods[periods.partition_point(|period| period.window.end <= during.start)..];
         &periods[..periods.partition_point(|period| period.window.start < during.end)]

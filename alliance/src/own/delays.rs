@@ -264,7 +264,7 @@ impl<'a> OwnPlan<'a> {
     }
 
     /// What keeps step `k` from its pinned start.
-    pub fn pin_obstacle(&self, of: OrderView<'_>, k: usize) -> Message {
+    pub(crate) fn pin_obstacle(&self, of: OrderView<'_>, k: usize) -> Message {
         let t = self.timing.positions.route(of.index).start + k;
         let last = |waits: Vec<Wait>| {
             waits.into_iter().filter(|wait| wait.0 > of.route[k].pinned_start).max_by_key(|wait| wait.0)

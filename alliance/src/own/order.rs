@@ -378,7 +378,7 @@ impl OwnStep {
     }
 
     /// The size of the batches in which `pieces` are planned to be handed on; None if they move together.
-    pub fn batch_of(&self, pieces: u32) -> Option<u32> {
+    pub(crate) fn batch_of(&self, pieces: u32) -> Option<u32> {
         batch_size(self.transfer_batch, pieces)
     }
 

@@ -120,7 +120,7 @@ impl State {
     }
 
     /// The time on a machine that new pool work should leave to own work.
-    pub fn own_time(&self, station: &Station) -> Windows {
+    pub(crate) fn own_time(&self, station: &Station) -> Windows {
         self.own_line(station).map(|line| held_time(line, station, self.own_cut())).unwrap_or_default()
     }
 

@@ -35,6 +35,7 @@ impl State {
         self.fall_silent();
         self.ledger.fork(cluster);
         self.log(Body::Restoration(Arc::new(restoration)));
+        self.repair_own_plans();
         self.keep();
         self
     }

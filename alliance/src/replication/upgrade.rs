@@ -62,7 +62,7 @@ impl State {
     fn unify_rules(&mut self, to: Format) {
         let billed = self.ledger.bills().iter().map(|(id, _)| *id);
         let live: BTreeSet<BookingId> = billed.chain(self.travellers().values().map(|t| t.booking)).collect();
-        let outdated: Vec<BookingId> = live.into_iter().filter(|id| !self.has_all_records(*id)).collect();
+        let outdated: Vec<BookingId> = live.iter().copied().filter(|id| !self.has_all_records(*id)).collect();
         let without_lines: Vec<BookingId> =
             outdated.iter().copied().filter(|id| self.price_lines(*id).is_none()).collect();
 
@@ -76,6 +76,7 @@ impl State {
         self.migrate_feishu_channels();
         without_lines.into_iter().for_each(|id| self.migrate_bill(id));
         outdated.into_iter().for_each(|id| self.migrate_traveller(id));
+        live.into_iter().for_each(|id| self.migrate_returns(id));
     }
 
     fn has_all_records(&self, id: BookingId) -> bool {

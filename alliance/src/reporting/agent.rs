@@ -4,7 +4,7 @@ use crate::base::features::Feature;
 use crate::base::id::PlantId;
 use crate::base::injected::{Bug, planted};
 use crate::base::refusal::{Reason, Refusal};
-use crate::command::{Event, Happening, Reply};
+use crate::command::{Event, Happening, RefusedEvent, Reply};
 use crate::shopfloor::agent::Agent;
 use crate::shopfloor::progress::EVENTS_MAX;
 use crate::shopfloor::reports::CountSource;
@@ -46,7 +46,7 @@ impl State {
 
             match outcome {
                 Ok(()) => running.extend(event.what.in_hand().map(|operation| (operation, event.at))),
-                Err(refusal) => refused.push((event.seq, refusal.message.to_string())),
+                Err(refusal) => refused.push(RefusedEvent { seq: event.seq, reason: refusal.message }),
             }
         }
 

@@ -420,11 +420,6 @@ impl Station {
         self.teardowns().ending_after(window.start).first().is_some_and(|next| next.start < window.end)
     }
 
-    /// Whether work during `window` would lose its setup to blocked time.
-    pub fn spans_own_work(&self, window: Window) -> bool {
-        self.spans_teardown(window)
-    }
-
     /// Derives changeovers and ends of what is unsettled, and drops tooling that nothing needs. O(n) over
     /// numbers, and the rule for what has changed.
     pub fn recompute(&mut self) -> Recomputed {

@@ -11,7 +11,7 @@ impl State {
     /// Whether running work follows counts and the clock, and queues slip and close up. That needs the fulfilment rules, which
     /// tell where the pieces are.
     #[cfg_attr(feature = "planted", track_caller)]
-    pub fn tracks_floor(&self) -> bool {
+    pub(crate) fn tracks_floor(&self) -> bool {
         self.has(Feature::FloorTracking) && self.has_fulfilment_rules()
     }
 

@@ -28,7 +28,7 @@ impl State {
     }
 
     /// Whether planned work was given to a plant after that was last heard, so that nobody there knows of it.
-    pub fn is_unheard_of(&self, booking: &Booking, step: &Step) -> bool {
+    pub(crate) fn is_unheard_of(&self, booking: &Booking, step: &Step) -> bool {
         booking.status == Status::Confirmed
             && step.is_planned()
             && self.silent_since(step).is_some_and(|since| !step.was_listed(since))

@@ -5,7 +5,7 @@ use crate::base::id::{BookingId, MachineId, PlantId};
 use crate::base::refusal::{Reason, Refusal, text};
 use crate::base::stored_text;
 use crate::base::window::{TICK_S, ceil_tick, floor_tick};
-use crate::command::{Event, Happening, Reply};
+use crate::command::{Event, Happening, RefusedEvent, Reply};
 use crate::orders::booking::{Booking, DisturbanceKind, Place, Progress, Status, Step};
 use crate::orders::disturbance::DisturbanceCause;
 use crate::orders::price::{self, Reckoned};
@@ -63,7 +63,7 @@ impl State {
     }
 
     /// Stores how far an agent's outbox is applied, and which of its events were refused.
-    pub(crate) fn acknowledge_report(&mut self, agent: Agent, refused: Vec<(u64, String)>) -> Reply {
+    pub(crate) fn acknowledge_report(&mut self, agent: Agent, refused: Vec<RefusedEvent>) -> Reply {
         let applied_seq = agent.applied_seq;
         self.keep_refusals(&agent, &refused);
         self.shopfloor.agents.put(agent.plant.clone(), Arc::new(agent));

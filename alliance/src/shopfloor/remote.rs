@@ -39,7 +39,7 @@ pub const CONSENT_MAX_S: i64 = 8 * 3600;
 /// Work in hand can be operated for so long after its planned end, seconds. What its plant tells of it moves that end.
 pub const OVERTIME_S: i64 = 3600;
 /// Session numbers that a restored alliance leaves out: agents know higher ones than a backup does.
-pub const SESSIONS_SKIPPED: u64 = 1_000_000;
+pub(crate) const SESSIONS_SKIPPED: u64 = 1_000_000;
 
 /// What can be asked of a machine and its plant. Nothing else is ever sent to one: no jog, no override, no cycle start, no reset of
 /// an emergency stop, no variable.

@@ -8,6 +8,7 @@ mod step_times;
 use crate::base::declare::tables;
 use crate::base::id::{BookingId, MachineId, MemberId, PlantId};
 use crate::orders::booking::DisturbanceKind;
+use millpool_messages::Message;
 use std::sync::Arc;
 
 /// Where a number of good pieces comes from.
@@ -58,7 +59,7 @@ pub struct RefusedReport {
     /// The event's number.
     pub seq: u64,
     /// The refusal's text. No rule reads it and the hash leaves it out, so its wording may change.
-    pub reason: String,
+    pub reason: Message,
 }
 
 /// What a disturbance and its repairs have moved.

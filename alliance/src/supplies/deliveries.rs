@@ -52,7 +52,7 @@ impl State {
     }
 
     /// Whether a booking pays for a shared delivery, or has joined one.
-    pub fn shares_delivery(&self, id: BookingId) -> bool {
+    pub(crate) fn shares_delivery(&self, id: BookingId) -> bool {
         self.agreement(id).is_some_and(|it| !it.deliveries.is_empty() || !it.delivered_with.is_empty())
     }
 

@@ -2,6 +2,7 @@
 //!
 //! The scheduler's fixtures pin whole states of every released format.
 
+use millpool_alliance::command::RefusedEvent;
 use millpool_alliance::command::Reply;
 use millpool_alliance::encoding::*;
 use millpool_alliance::id::{BookingId, MachineId, SessionId};
@@ -9,6 +10,7 @@ use millpool_alliance::internals::bytes_of;
 use millpool_alliance::program::Sha256;
 use millpool_alliance::registry::Policy;
 use millpool_alliance::state::State;
+use millpool_messages::Message;
 use std::collections::BTreeSet;
 
 fn measured(value: &impl Encode) -> (u64, usize) {
@@ -24,7 +26,13 @@ fn values_keep_their_hashes_and_sizes() {
     assert_eq!(measured(&b"a request's body".to_vec()), (0x9789c43080fdcf16, 24));
     assert_eq!(measured(&Sha256([7; 32])), (0x29ea809ee1244b9f, 40));
     assert_eq!(measured(&(MachineId::trusted("mill-1"), BookingId::numbered(12))), (0x34e0599560fc0889, 40));
-    assert_eq!(measured(&Reply::Applied(9, vec![(3, "unknown booking".into())])), (0x59b5eae7399438f7, 72));
+    assert_eq!(
+        measured(&Reply::Applied(
+            9,
+            vec![RefusedEvent { seq: 3, reason: Message::verbatim("unknown booking") }]
+        )),
+        (0x59b5eae7399438f7, 72)
+    );
     assert_eq!(measured(&Reply::Remote(SessionId::numbered(2), 4)), (0x1f70f88f9ba5ceb6, 24));
     assert_eq!(measured(&Policy::default()), (0xd0e686741fcc429c, 496));
     assert_eq!(

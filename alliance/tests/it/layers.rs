@@ -132,6 +132,35 @@ fn no_subject_uses_a_higher_layer() {
     assert!(found.is_empty(), "move the shared code down, or go through hooks.rs: {found:#?}");
 }
 
+/// Migrations, and helpers that get no state and whose callers assert.
+const WITHOUT_ASSERTION: [&str; 6] = [
+    "separate_notices",
+    "repair_own_plans",
+    "suspend_revoked",
+    "fen_without_lines",
+    "retract_assumptions_in_format_19",
+    "carry_in_format_18",
+];
+
+#[test]
+fn every_way_into_an_earlier_rule_asserts_that_a_log_is_replayed() {
+    let mut guarded = 0;
+    for source in crate_sources().iter().filter(|source| source.path.contains("legacy")) {
+        let tokens = &source.tokens;
+        let is_visible = |at: usize| tokens[at] == "fn" && ["pub", ")"].contains(&tokens[at - 1].as_str());
+
+        for at in (1..tokens.len()).filter(|at| is_visible(*at)) {
+            let name = tokens[at + 1].as_str();
+            let body = tokens[at..].iter().skip_while(|token| *token != "{");
+            let asserts = body.take_while(|token| *token != ";").any(|token| token == "assert_replay");
+
+            assert!(asserts != WITHOUT_ASSERTION.contains(&name), "{name} in {}", source.path);
+            guarded += usize::from(asserts);
+        }
+    }
+    assert!(guarded > 20, "only {guarded} functions were found");
+}
+
 #[test]
 fn each_way_up_is_found() {
     let code = "use crate::{base::id::{A, B}, ledger::Bill, Order};\nimpl State {\n fn f(&self) {\n self\n .log(1); t.bill(2);\n\

@@ -100,15 +100,15 @@ fn an_overrun_displaces_the_follower_and_the_next_step() {
 }
 
 #[test]
-fn an_expected_end_beyond_all_time_is_cut_and_stops_nobody() {
+fn an_expected_end_beyond_all_time_is_refused_and_stops_nobody() {
     let (mut alliance, first, _) = two_in_a_row();
     at(&mut alliance, EIGHT, "m1", started(&first, 0));
     for end in [i64::MIN, -1, 0] {
         at(&mut alliance, EIGHT, "m1", progress(&first, 0, end));
         assert_eq!(alliance.place(&first, 0).expect("in hand").2, NINE);
     }
-    at(&mut alliance, EIGHT, "m1", progress(&first, 0, i64::MAX));
-    assert_eq!(alliance.place(&first, 0).expect("in hand").2, EIGHT + order::OPERATION_MAX_S);
+    assert!(alliance.happens("m1", progress(&first, 0, i64::MAX)).is_some());
+    assert_eq!(alliance.place(&first, 0).expect("in hand").2, NINE);
 }
 
 #[test]
@@ -391,8 +391,10 @@ fn what_never_stood_in_a_plant_does_not_exist_for_its_agent() {
 #[test]
 fn a_plant_that_makes_what_has_moved_away_meanwhile_is_believed() {
     let mut alliance = two_plants();
-    let id = alliance.book_mill("a", 60, "m1", TEN);
-    alliance.plan(PlanKind::Optimisation, vec![move_to(&id.to_string(), 0, "m9", TEN)]).expect("moved");
+    // Its job is not offered yet, so it can change plant.
+    let later = TEN + 4 * DAY;
+    let id = alliance.book_mill("a", 60, "m1", later);
+    alliance.plan(PlanKind::Optimisation, vec![move_to(&id.to_string(), 0, "m9", later)]).expect("moved");
     at(&mut alliance, TEN, "m1", started(&id, 0));
     assert_eq!(alliance.place(&id, 0), Some(("m1".into(), TEN, TEN + HOUR)));
     assert!(alliance.station("m9").line.is_empty());
@@ -526,7 +528,7 @@ fn an_outbox_that_comes_back_goes_on_where_it_was() {
 fn an_expected_end_may_come_nearer_but_not_before_the_work_can_be_done() {
     let (mut alliance, first, _) = two_in_a_row();
     at(&mut alliance, EIGHT, "m1", started(&first, 0));
-    for (said, taken) in [(MONDAY + DAY, MONDAY + DAY), (TEN, TEN), (EIGHT + MINUTE, NINE), (TEN, TEN)] {
+    for (said, taken) in [(TEN + HOUR, TEN + HOUR), (TEN, TEN), (EIGHT + MINUTE, NINE), (TEN, TEN)] {
         at(&mut alliance, EIGHT + MINUTE, "m1", progress(&first, 0, said));
         assert_eq!(alliance.place(&first, 0).expect("in hand").2, taken, "said to end at {said}");
         assert_eq!(alliance.station("m1").line[0].end, taken);

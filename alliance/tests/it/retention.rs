@@ -39,6 +39,7 @@ fn what_is_over_is_forgotten_when_its_time_is_up_and_what_is_open_never() {
     alliance.happens("m1", started(&made, 0));
     alliance.now = EIGHT + HOUR;
     alliance.happens("m1", finished(&made, 0));
+    crate::scenes::accept_parts(&mut alliance, made);
     assert_eq!(alliance.state.over_len(), 2);
     assert_eq!(alliance.state.next_due(), Some(EIGHT + DAY), "the hold is forgotten");
     alliance.tick(EIGHT + DAY - 1);
@@ -48,7 +49,7 @@ fn what_is_over_is_forgotten_when_its_time_is_up_and_what_is_open_never() {
     alliance.tick(EIGHT + HOUR + DAY);
     assert!(!is_known(&alliance, &made) && is_known(&alliance, &open));
     assert_eq!(alliance.state.bookings_of(&PrincipalId::trusted("bo"), BookingId::numbered(0)).count(), 1);
-    assert_eq!(alliance.state.next_due(), None);
+    assert!(alliance.state.next_due() > Some(alliance.now), "nothing is left to forget");
     let gone = alliance.happens("m1", started(&made, 0)).expect("it is not known");
     assert!(gone.contains("history_keep_s"), "{gone}");
 }

@@ -457,8 +457,8 @@ fn what_a_plant_that_is_cut_off_may_make_takes_an_operator_to_cancel() {
     let cancel = |booking| Command::Cancel { booking, reason: "".into() };
     assert_eq!(alliance.refused(buyer("bo"), cancel(soon)).reason, Reason::WrongStatus);
     [later, unheard_of].into_iter().for_each(|id| drop(alliance.ok(buyer("bo"), cancel(id))));
-    alliance.tick(EIGHT + 3 * DAY);
-    assert!(alliance.try_do(buyer("bo"), cancel(soon)).is_err(), "it may have made it days ago");
+    alliance.tick(EIGHT + 2 * HOUR);
+    assert!(alliance.try_do(buyer("bo"), cancel(soon)).is_err(), "it may have made it");
     alliance.ok(operator(), cancel(soon));
 }
 

@@ -7,7 +7,8 @@ mod names;
 mod rules;
 mod standard;
 
-pub use names::{closest, key};
+pub(crate) use names::closest;
+pub use names::key;
 
 use crate::base::refusal::{Reason, Refusal, text, within};
 use crate::capacity::registry::MachineClass;
@@ -192,7 +193,7 @@ impl Catalogue {
     }
 
     /// The ids of the materials that a machine lists. Listing a grade does not imply its group.
-    pub fn listed_ids(&self, materials: &BTreeSet<String>) -> BTreeSet<String> {
+    pub(crate) fn listed_ids(&self, materials: &BTreeSet<String>) -> BTreeSet<String> {
         materials.iter().filter_map(|name| self.material_ids(name).into_iter().next()).collect()
     }
 
@@ -225,11 +226,6 @@ impl Catalogue {
 }
 
 /// `; did you mean "a" or "b"?`, or nothing without suggestions.
-pub fn did_you_mean(suggestions: &[String]) -> String {
-    suggestion_hint(suggestions).to_string()
-}
-
-/// [`did_you_mean`] as a message.
 pub fn suggestion_hint(suggestions: &[String]) -> Message {
     if suggestions.is_empty() {
         return Message::verbatim("");

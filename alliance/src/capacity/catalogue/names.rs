@@ -105,7 +105,7 @@ fn is_qualifier(materials: &Section, lineage: &[&Item], name: &str, tail: &str) 
 }
 
 /// The names closest to `text`, best first. Each candidate is a list of synonyms, of which at most one is suggested.
-pub fn closest<'a, Synonyms>(text: &str, candidates: impl Iterator<Item = Synonyms>) -> Vec<String>
+pub(crate) fn closest<'a, Synonyms>(text: &str, candidates: impl Iterator<Item = Synonyms>) -> Vec<String>
 where
     Synonyms: IntoIterator<Item = &'a String>,
 {

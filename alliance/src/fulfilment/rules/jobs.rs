@@ -3,7 +3,7 @@
 use super::outlays::Leaving;
 use super::*;
 use crate::orders::booking::Disturbance;
-use crate::orders::disturbance::{DisturbanceCause, is_blameless};
+use crate::orders::disturbance::DisturbanceCause;
 use std::collections::BTreeSet;
 
 /// The cancellation of a booking follows this many timeouts of its material.
@@ -141,7 +141,7 @@ impl State {
         };
         let takes_back = |disturbance: &Disturbance| {
             (disturbance.kind, disturbance.at) == (DisturbanceKind::OfferWithdrawn, self.now)
-                && !is_blameless(disturbance)
+                && !disturbance.is_blameless()
                 && self
                     .stations()
                     .get(&disturbance.machine)

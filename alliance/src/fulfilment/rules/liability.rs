@@ -3,7 +3,7 @@
 
 use super::*;
 use crate::orders::booking::Disturbance;
-use crate::orders::disturbance::{DisturbanceCause, is_blameless};
+use crate::orders::disturbance::DisturbanceCause;
 use crate::overtime::Payer;
 use std::collections::BTreeMap;
 
@@ -106,7 +106,7 @@ impl State {
             Some(DisturbanceCause::NewTimes) => Blame::of(buyer),
             Some(DisturbanceCause::MaterialMissing) if !is_sent => Blame::of(buyer),
             Some(DisturbanceCause::JobDeclined) => liable.map_or(Blame::excused(member), Blame::of),
-            _ if is_blameless(last) => Blame::of(liable.unwrap_or(Account::Fee)),
+            _ if last.is_blameless() => Blame::of(liable.unwrap_or(Account::Fee)),
             _ if self.is_breakdown(lot, last) => Blame::excused(member),
             // A plant that starts late because the pieces came late passes that delay on.
             _ if last.kind == DisturbanceKind::LatePart => Blame::of(longest.unwrap_or(member)),

@@ -1,5 +1,5 @@
 //! The fulfilment rules. The files here apply to every booking. What happens when a job goes wrong is in `fair`, or in `legacy` for
-//! an alliance that has not turned fair outcomes on. Throughout, `t` is a traveller and `j` the index of one of its jobs.
+//! replaying logs of earlier formats. Throughout, `t` is a traveller and `j` the index of one of its jobs.
 
 mod access;
 mod acts;

@@ -4,7 +4,6 @@ use super::*;
 use crate::base::window::{STAYS_S, ceil_tick};
 use crate::ledger::Source;
 use crate::orders::booking::Place;
-use crate::orders::disturbance::is_blameless;
 use crate::schedule::line::Phase;
 use crate::schedule::slots::handover;
 use crate::shopfloor::progress::OVERRUN_GRACE_S;
@@ -140,7 +139,7 @@ impl State {
 
     /// The member whose disturbance has made a slot late bears its late credit.
     pub(super) fn share_slot_delay(&mut self, t: &mut Traveller, lot: &Booking) {
-        let blamed = lot.disturbances.last().filter(|last| !is_blameless(last));
+        let blamed = lot.disturbances.last().filter(|last| !last.is_blameless());
         let owner = blamed.and_then(|last| self.owner_of(&last.machine));
         let party = owner.map_or(Account::Fee, |owner| Account::Member(owner.member));
         let seconds = lot.lateness_s().unwrap_or(0);

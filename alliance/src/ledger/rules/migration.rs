@@ -55,9 +55,10 @@ impl State {
                 true => self.take_from_charge(whole, &mut bill, line),
                 false => self.charged_apart(lot, line),
             };
-            // A closed lot has had its last charge.
+            // A closed lot has had its last charge, unless a disagreement withholds that.
             if line.posted.is_none()
                 && !lot.is_open()
+                && !self.ask_withholds_charges(lot.id)
                 && !matches!(line.kind, LineKind::Machining | LineKind::Trip)
             {
                 line.waived_fen = line.most_fen;
@@ -78,16 +79,21 @@ impl State {
         }
     }
 
-    /// Moves a supply's amount out of its operation's posted charge.
-    fn take_from_charge(&self, whole: Whole<'_>, bill: &mut Bill, line: &Line) -> Option<Posted> {
+    /// Moves a supply's amount out of its operation's posted charge, and the credits that went beyond the work.
+    fn take_from_charge(&self, whole: Whole<'_>, bill: &mut Bill, line: &mut Line) -> Option<Posted> {
         let index = usize::from(line.lot.lot());
         let due_fen = self.due(whole, bill, line).charged_fen;
+        let charge = &mut bill.lots[index].works[line.operation as usize].machining;
+        let fen = due_fen.min(charge.posted.map_or(0, |posted| posted.split.gross_fen));
 
-        let charge = bill.lots[index].works[line.operation as usize].machining.posted.as_mut()?;
-        let fen = Some(due_fen.min(charge.split.gross_fen)).filter(|fen| *fen > 0)?;
+        let credited_fen = (due_fen - fen).min(charge.waived_fen);
+        charge.waived_fen -= credited_fen;
+        line.waived_fen += credited_fen;
+
+        let posted = charge.posted.as_mut().filter(|_| fen > 0)?;
         let split = whole.lots[index].split(fen);
-        charge.split = charge.split + -split;
-        Some(part_of(charge.entry, split))
+        posted.split = posted.split + -split;
+        Some(part_of(posted.entry, split))
     }
 
     /// What an entry of its own has charged for a one-off cost or a premium.

@@ -88,7 +88,7 @@ pub(crate) fn divided(
 pub(crate) fn not_fixable(fen_per_piece: i64) -> Refusal {
     let accepted = msg!(
         "accepted-no-fixed-price",
-        "0 here; a fixed price is for an answer or a counter on an order under fair outcomes, and not for a remake"
+        "0 here; a fixed price is for an answer or a counter, and not for a remake"
     );
     Refusal::of_field(Reason::InvalidField, "fen_per_piece", fen_per_piece, accepted)
 }

@@ -123,7 +123,7 @@ impl LineKind {
     }
 
     /// Whether it comes from a plant's price list.
-    pub fn is_supply(self) -> bool {
+    pub(crate) fn is_supply(self) -> bool {
         matches!(self, Self::Material | Self::OutsideStep | Self::Delivery)
     }
 }

@@ -62,7 +62,7 @@ impl State {
 
     /// Whether a new booking gets price lines.
     #[cfg_attr(feature = "planted", track_caller)]
-    pub fn prices_by_lines(&self) -> bool {
+    pub(crate) fn prices_by_lines(&self) -> bool {
         self.has(Feature::Agreements) && self.has_fair_policy()
     }
 

@@ -151,7 +151,7 @@ impl State {
     }
 
     /// The same state with a booking's planned work taken off its machines, as an amendment that replaces it finds them.
-    pub fn without_work_of(&self, whole: Whole<'_>) -> Result<State, Refusal> {
+    pub(crate) fn without_work_of(&self, whole: Whole<'_>) -> Result<State, Refusal> {
         let mut state = self.clone();
         state.vacate_lots(whole.lots)?;
         Ok(state)

@@ -16,12 +16,12 @@ const ONE_OFF_MAX_FEN: i64 = 1_000_000_000;
 
 impl State {
     /// Whether this plant has stated the order's times itself. It then needs no review, and bears an overrun.
-    pub fn has_plant_times(&self, order: &Order, plant: &PlantId) -> bool {
+    pub(crate) fn has_plant_times(&self, order: &Order, plant: &PlantId) -> bool {
         self.answer_in(order).is_some_and(|answer| answer.makers.iter().flatten().any(|maker| maker == plant))
     }
 
     /// The plant at which an order must be booked, because it books that plant's answer. Amendments follow the usual rules.
-    pub fn answering_plant<'a>(&self, order: &'a Order) -> Option<&'a PlantId> {
+    pub(crate) fn answering_plant<'a>(&self, order: &'a Order) -> Option<&'a PlantId> {
         let answer = order.booked_answer()?;
         self.enquiry(&answer.enquiry).filter(|enquiry| !enquiry.is_closed).map(|_| &answer.plant)
     }

@@ -63,7 +63,7 @@ impl State {
     }
 
     /// The revisions of a part, lowest first.
-    pub fn part_revisions<'a>(
+    pub(crate) fn part_revisions<'a>(
         &'a self,
         buyer: &PrincipalId,
         number: &str,

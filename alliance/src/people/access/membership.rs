@@ -64,12 +64,12 @@ impl State {
     }
 
     /// Whether no company is suspended, leaving or gone.
-    pub fn all_are_active(&self) -> bool {
+    pub(crate) fn all_are_active(&self) -> bool {
         self.access.memberships.is_empty()
     }
 
     /// Whether a member gets new work, or a buyer may order.
-    pub fn takes_new_work(&self, account: &Account) -> bool {
+    pub(crate) fn takes_new_work(&self, account: &Account) -> bool {
         self.membership(account).is_none()
     }
 
@@ -86,7 +86,7 @@ impl State {
     }
 
     /// Refuses a new order of a buyer that is not active.
-    pub fn check_may_order(&self, buyer: &PrincipalId) -> Result<(), Refusal> {
+    pub(crate) fn check_may_order(&self, buyer: &PrincipalId) -> Result<(), Refusal> {
         match self.all_are_active() || self.takes_new_work(&Account::Buyer(buyer.clone())) {
             true => Ok(()),
             false => Err(Refusal::new(

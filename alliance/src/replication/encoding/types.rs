@@ -19,7 +19,7 @@ use crate::capacity::registry::{
     Changeover, GridFactor, Machine, MachineClass, Member, Plant, Policy, PowerModel, Principal, Role, Size,
     TransportTariff,
 };
-use crate::command::{Caller, Disturbed, PlanFigures, Reply};
+use crate::command::{Caller, Disturbed, PlanFigures, RefusedEvent, Reply};
 use crate::documents::{Document, DocumentKey, DocumentKind};
 use crate::notifications::{Cursor, Notification, Topic, Warning};
 use crate::orders::booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Promise, Status, Step};
@@ -263,6 +263,7 @@ impl Encode for Asked {
 encode! { struct AnswerKey { caller, method, id } }
 encode! { struct Caller { role, id } }
 encode! { struct Answer { fingerprint, revision, expires_at, reply } }
+encode! { struct RefusedEvent { seq } with |sink, reason| { reason.english().encode(sink); } }
 encode! { struct Disturbed { booking, operation, machine, window } }
 encode! {
     enum Reply {

@@ -3,6 +3,7 @@
 use super::RefusedReport;
 use crate::base::features::Feature;
 use crate::base::id::PlantId;
+use crate::command::RefusedEvent;
 use crate::shopfloor::agent::Agent;
 use crate::state::State;
 use std::sync::Arc;
@@ -18,13 +19,13 @@ impl State {
     }
 
     /// Stores a report's refusals, and drops those that the agent must have received.
-    pub(in crate::shopfloor) fn keep_refusals(&mut self, agent: &Agent, refused: &[(u64, String)]) {
+    pub(in crate::shopfloor) fn keep_refusals(&mut self, agent: &Agent, refused: &[RefusedEvent]) {
         if !self.has(Feature::StoredRefusals) {
             return;
         }
 
         let Agent { plant, outbox, applied_seq, .. } = agent;
-        for (seq, reason) in refused.iter().cloned() {
+        for RefusedEvent { seq, reason } in refused.iter().cloned() {
             let row = RefusedReport { plant: plant.clone(), outbox: outbox.clone(), seq, reason };
             self.reports.refused_reports.put((plant.clone(), outbox.clone(), seq), Arc::new(row));
         }

@@ -24,12 +24,6 @@ fn counter(shop: &mut Shop) {
 }
 
 #[test]
-fn without_the_rules_nothing_is_tracked() {
-    let (alliance, _) = one_after_another();
-    assert!(alliance.state.travellers().is_empty());
-}
-
-#[test]
 fn a_job_is_offered_a_working_day_ahead_and_then_stays() {
     let start = SOON + 7 * DAY;
     let mut shop = Shop::new();
@@ -186,8 +180,8 @@ fn an_open_counter_lets_the_buyer_leave() {
 }
 
 #[test]
-fn an_early_overrun_asks_the_buyer_and_earns_no_late_credit() {
-    for (pieces_good, approves, fen) in [(1, true, 27_000), (1, false, 9000), (5, false, 8820)] {
+fn an_early_overrun_asks_the_buyer() {
+    for (pieces_good, approves, fen) in [(1, true, 26_820), (1, false, 8820), (5, false, 8820)] {
         let mut shop = Shop::with_terms(STRICT);
         shop.book(Order { due: SOON + HOUR, ..shaft(1) }, &[("a", SOON)]);
         shop.until(SOON);

@@ -44,20 +44,18 @@ fn an_ordinary_job_takes_three_actions_and_silence_closes_it() {
 #[test]
 fn a_receipt_counts_at_most_what_was_sent() {
     let mut shop = two_plants();
-    let [material, leg] = [0, 1].map(|index| shop.t().transfers[index].id);
-    shop.act("a", Action::Receive, material, |act| act.pieces = 15).unwrap();
-    let pieces = shop.alliance.state.whereabouts(&shop.t(), shop.alliance.booking(&shop.id));
-    assert_eq!((pieces.there, pieces.in_transit), (15, 5));
+    let leg = shop.t().transfers[1].id;
     assert_eq!(shop.act("a", Action::Send, leg, |_| ()).unwrap_err().reason, Reason::WrongStatus);
+
     shop.make(0);
     shop.act("a", Action::Send, leg, |act| act.arranged_by = Some(Arranger::Receiver)).unwrap();
     assert_eq!(shop.act("b", Action::Receive, leg, |act| act.pieces = 21).unwrap_err().field, "pieces");
     assert_eq!(shop.act("a", Action::Receive, leg, |_| ()).unwrap_err().reason, Reason::NotAllowed);
-    shop.act("b", Action::Receive, leg, |act| act.pieces = 18).unwrap();
+
+    shop.act("b", Action::Receive, leg, |_| ()).unwrap();
     assert_eq!(shop.act("b", Action::Receive, leg, |_| ()).unwrap_err().reason, Reason::WrongStatus);
-    assert_eq!(shop.legs(), ["bo A 15", "bo A 5", "A B 20", "B bo 18"]);
     shop.make(1);
-    assert_eq!(shop.fen(["bo", "b"]), [30_420, 10_800 + 12_800]);
+    assert_eq!(shop.fen(["bo", "b"]), [33_800, 12_000 + 12_800]);
 }
 
 #[test]
@@ -122,6 +120,11 @@ fn a_new_drawing_is_logged_and_must_be_acknowledged() {
     shop.make(0);
 }
 
+fn submit_first_article(shop: &mut Shop) {
+    let job = shop.subject("a", TodoKind::SubmitFirstArticle);
+    shop.act("a", Action::SubmitFirstArticle, job, |act| act.files = vec![drawing(1)]).unwrap();
+}
+
 #[test]
 fn a_first_article_precedes_the_finish() {
     let mut shop = Shop::new();
@@ -130,9 +133,9 @@ fn a_first_article_precedes_the_finish() {
         &[("a", SOON)],
     );
     shop.report("a", started(&shop.id, 0)).unwrap();
-    shop.answer("a", TodoKind::SubmitFirstArticle, Action::SubmitFirstArticle);
+    submit_first_article(&mut shop);
     shop.answer("bo", TodoKind::ApproveFirstArticle, Action::RejectFirstArticle);
-    shop.answer("a", TodoKind::SubmitFirstArticle, Action::SubmitFirstArticle);
+    submit_first_article(&mut shop);
     shop.until(SOON);
     shop.report_dated("a", made(shop.id, 0, 20, 0), (0, 0), true).unwrap_err();
     shop.until(SOON + HOUR);

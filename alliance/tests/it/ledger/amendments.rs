@@ -93,7 +93,7 @@ fn an_amendment_keeps_a_late_credit_and_adds_nothing_to_it() {
         alliance.ok(buyer("bo"), amendment);
         make(&mut alliance, id, 0, minutes, (1, 0));
         assert_eq!(
-            [bo(), of("ya")].map(|account| total(&alliance, &account)),
+            [total(&alliance, &bo()), total(&alliance, &of("ya")) + total(&alliance, &Account::Fee)],
             [600 * minutes + credit, credit]
         );
     }

@@ -1,6 +1,7 @@
 //! What an operation is charged.
 
 use super::*;
+use crate::scenes::accept_parts;
 use millpool_alliance::arrange::{Change, Layout, Lot};
 use millpool_alliance::command::PlanKind;
 use millpool_alliance::format::Format;
@@ -20,11 +21,15 @@ fn set_rate(alliance: &mut Alliance, id: &str, rate_fen_per_hour: i64) {
 
 #[test]
 fn reported_time_is_charged_once_at_the_rates_of_placement() {
-    let (mut alliance, id) = one_hour(Default::default());
+    let mut alliance = two_members(Default::default());
+    // Its job is not offered yet, so it can change plant.
+    let start = EIGHT + 4 * DAY;
+    let id = alliance.book_mill("a", 60, "m1", start);
     set_rate(&mut alliance, "m2", 24_000);
-    alliance.plan(PlanKind::Optimisation, vec![move_to("b000001", 0, "m2", EIGHT)]).expect("cheaper");
+    alliance.plan(PlanKind::Optimisation, vec![move_to("b000001", 0, "m2", start)]).expect("cheaper");
+    at(&mut alliance, start, "m2", started(&id, 0));
     set_rate(&mut alliance, "m2", 30_000);
-    make(&mut alliance, id, 0, 30, (1, 0));
+    at(&mut alliance, start + 30 * MINUTE, "m2", done(id, 0, 30, (1, 0)));
     assert!(alliance.happens("m2", done(id, 0, 30, (1, 0))).is_some());
     assert_eq!((lines(&alliance, &bo()), lines(&alliance, &of("bao"))), (vec![12_000], vec![12_000]));
     let item = &entries(&alliance)[0].item;
@@ -39,7 +44,7 @@ fn an_overrun_is_capped_and_takes_nothing_from_the_next_member() {
     make(&mut alliance, id, 1, 75, (1, 0));
     assert_eq!(
         [of("ya"), Account::Transport, of("bao")].map(|to| lines(&alliance, &to)),
-        [[45_000], [3000], [45_000]]
+        [vec![45_000, 3000], vec![3000, -3000], vec![45_000]]
     );
     assert_eq!(alliance.booking(&id).promise.price.total_fen(), 93_000);
     assert!(
@@ -160,6 +165,7 @@ fn only_its_member_corrects_an_operation_and_only_for_a_while() {
             is_allowed
         );
     }
+    accept_parts(&mut alliance, id);
     alliance.tick(NINE + CORRECTABLE_S);
     assert!(bill(&mut alliance, correction(id, 1)).is_err() && alliance.state.ledger().bills().is_empty());
     assert_eq!(lines(&alliance, &bo()), [36_000, -36_000, 45_000]);
@@ -168,14 +174,16 @@ fn only_its_member_corrects_an_operation_and_only_for_a_while() {
 #[test]
 fn bookings_finished_before_the_upgrade_are_billed_on_request() {
     let mut alliance = two_members(Default::default());
-    let image = Image { format: Format::V15, ledger: LedgerImage::default(), ..alliance.state.image() };
+    let policy = Policy { fulfilment: None, ..alliance.state.policy().clone() };
+    let image =
+        Image { format: Format::V15, ledger: LedgerImage::default(), policy, ..alliance.state.image() };
     alliance.state = State::from_image(image);
     let [before, after] = [EIGHT, NINE].map(|start| alliance.book_mill("a", 60, "m1", start));
     make(&mut alliance, before, 0, 30, (1, 0));
     assert!(bill(&mut alliance, payment(1, "r")).is_err());
     assert_eq!(alliance.state.image().ledger, LedgerImage::default());
     assert_eq!(alliance.state.clone().restored("old", NINE, "a drill").preview_earlier(0), (1, 18_000));
-    alliance.ok(operator(), Command::RaiseFormat { to: Format::V16 });
+    alliance.ok(operator(), Command::RaiseFormat { to: Format::NEWEST });
     make(&mut alliance, after, 0, 60, (1, 0));
     for (since, count, fen) in [(NINE, 0, 0), (0, 1, 18_000), (0, 0, 0)] {
         assert_eq!(bill(&mut alliance, Billing::BillEarlier { since }), Ok(Reply::Billed(count, fen, 0)));
@@ -185,7 +193,7 @@ fn bookings_finished_before_the_upgrade_are_billed_on_request() {
 
 #[test]
 fn a_correction_stays_within_the_share_and_takes_nothing_from_others() {
-    for (later_minutes, expected) in [(10, [45_000, 6000]), (90, [45_000, 45_000])] {
+    for (later_minutes, expected) in [(15, [48_000, 9000]), (90, [48_000, 45_000])] {
         let mut alliance = two_members(Default::default());
         let id = across(&mut alliance);
         make(&mut alliance, id, 0, 30, (1, 0));

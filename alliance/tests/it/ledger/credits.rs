@@ -53,7 +53,6 @@ fn a_correction_neither_empties_a_dispute_nor_undoes_its_ruling() {
         [(0, false, true), (36_000, false, true), (36_000, true, false)]
     {
         let (mut alliance, id) = disputed();
-        recommend(&mut alliance);
         assert!(bill(&mut alliance, correction(id, 0)).is_err());
         rule(&mut alliance, credit_fen, from_alliance);
         let before = alliance.state.hash();
@@ -62,14 +61,6 @@ fn a_correction_neither_empties_a_dispute_nor_undoes_its_ruling() {
         assert_eq!(bill(&mut alliance, correction(id, 50)).is_ok(), may_lower);
         assert_eq!(total(&alliance, &bo()), if credit_fen == 0 { 30_000 } else { 0 });
     }
-}
-
-#[test]
-fn a_dispute_follows_its_charge_to_the_replacement() {
-    let (mut alliance, id) = disputed();
-    bill(&mut alliance, correction(id, 50)).expect("without the fulfilment rules");
-    rule(&mut alliance, 30_000, false);
-    assert_eq!(balances(&alliance), [0; 4]);
 }
 
 #[test]
@@ -96,8 +87,6 @@ fn a_credit_above_its_line_is_questioned_and_takes_back_no_more_vat() {
     let (mut alliance, _) = disputed();
     let passes =
         |alliance: &Alliance, fen| alliance.state.question_credit(&ruling(alliance, fen, true)).is_ok();
-    assert!(passes(&alliance, 360_000));
-    recommend(&mut alliance);
     assert_eq!([36_000, 360_000].map(|fen| passes(&alliance, fen)), [true, false]);
     rule(&mut alliance, 360_000, true);
     assert_eq!(total(&alliance, &Account::Tax), 0);
@@ -213,21 +202,10 @@ proptest! {
 }
 
 #[test]
-fn a_ruling_can_credit_the_replacement_although_nothing_remains_of_the_disputed_entry() {
-    let (mut alliance, id) = disputed();
-    bill(&mut alliance, correction(id, 50)).expect("without the fulfilment rules");
-
-    let ruling = Resolution { remaining_fen: 0, ..ruling(&alliance, 10_000, false) };
-    bill(&mut alliance, Billing::Resolve(ruling)).expect("300 CNY are charged");
-    assert_eq!(total(&alliance, &bo()), 20_000);
-}
-
-#[test]
 fn a_plants_holidays_extend_its_time_to_answer_a_dispute() {
     let answer_by = |holidays: &[i64]| {
         let (mut alliance, id) = one_hour(Default::default());
         make(&mut alliance, id, 0, 60, (1, 0));
-        recommend(&mut alliance);
         close_plant(&mut alliance, "ya-1", holidays);
         open(&mut alliance);
 

@@ -36,7 +36,7 @@ fn set_rules(alliance: &mut Alliance, commercial: CommercialRules) {
     alliance.ok(operator(), Command::PutPolicy { expected_revision: policy.revision, policy });
 }
 
-/// `m1` of the member `ya` and `m2` of `bao`; a trip between them takes half an hour and costs 30 CNY.
+/// `m1` of the member `ya` and `m2` of `bao`; a trip between them takes half an hour, and earns its sender 30 CNY.
 fn two_members(terms: CommercialTerms) -> Alliance {
     let mut alliance = Alliance::mills(&["m1"]);
     alliance.ok(operator(), Command::PutMember { member: member("bao"), expected_revision: 0 });
@@ -108,14 +108,6 @@ fn bill(alliance: &mut Alliance, command: Billing) -> Result<Reply, Refusal> {
 
 fn keep_accounts(alliance: &mut Alliance, command: AccountingCommand) -> Result<Reply, Refusal> {
     bill(alliance, Billing::Accounting(command))
-}
-
-fn recommend(alliance: &mut Alliance) {
-    let policy = Policy {
-        fulfilment: Some(millpool_alliance::fulfilment::Rules::recommended().into()),
-        ..alliance.state.policy().clone()
-    };
-    alliance.ok(operator(), Command::PutPolicy { expected_revision: policy.revision, policy });
 }
 
 fn correction(booking: BookingId, minutes: i64) -> Billing {

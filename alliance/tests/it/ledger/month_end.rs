@@ -116,10 +116,14 @@ fn later_payments_and_credits_reduce_what_is_outstanding() {
     let later = alliance.book_mill("a", 60, "m1", TEN);
     make(&mut alliance, later, 0, 60, (1, 0));
     assert_eq!(outstanding(&alliance), [36_000, 36_000]);
-    dispute(&mut alliance, bo(), 1000).expect("its line");
+
+    let mut credited = Alliance { state: alliance.state.clone(), events: Default::default(), ..alliance };
+    dispute(&mut credited, bo(), 1000).expect("its line");
+    assert_eq!(outstanding(&credited), [35_000, 35_000]);
+
     bill(&mut alliance, correction(id, 50)).expect("in time");
     bill(&mut alliance, payment(20_000, "r")).expect("new");
-    assert_eq!(outstanding(&alliance), [9000, 29_000]);
+    assert_eq!(outstanding(&alliance), [10_000, 30_000]);
     bill(&mut alliance, correction(id, 70)).expect("in time");
     assert_eq!(outstanding(&alliance), [16_000, 36_000], "an increase is due with its own month");
 }

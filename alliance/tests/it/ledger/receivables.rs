@@ -15,8 +15,8 @@ fn received(amount_fen: i64) -> NewPayment {
 
 #[test]
 fn a_company_on_both_sides_has_one_payment() {
-    // It buys for 750 CNY and earns 360. An advance turns the direction.
-    for (advance_fen, expected) in [(1000, [38_000, 0]), (50_000, [0, 11_000]), (80_000, [0, 41_000])] {
+    // It buys for 750 CNY and earns 390. An advance turns the direction.
+    for (advance_fen, expected) in [(1000, [35_000, 0]), (50_000, [0, 14_000]), (80_000, [0, 44_000])] {
         let mut alliance = two_members(Default::default());
         alliance.ok(operator(), Command::PutBuyer(Buyer { id: buyer("bo").id, name: "Bo".into() }));
         let id = across(&mut alliance);
@@ -60,8 +60,6 @@ fn payments_clear_the_oldest_overdue_month_first() {
 fn a_payment_far_from_the_balance_is_questioned() {
     let (mut alliance, id) = one_hour(Default::default());
     make(&mut alliance, id, 0, 60, (1, 0));
-    assert!(alliance.state.question_payment(&received(360_000), "").is_ok());
-    recommend(&mut alliance);
     let passes = |payment, date| alliance.state.question_payment(&payment, date).is_ok();
     assert_eq!(
         [360, 10_000, 36_000, 63_000, 360_000].map(|fen| passes(received(fen), "")),

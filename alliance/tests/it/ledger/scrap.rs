@@ -26,12 +26,12 @@ fn the_member_that_scraps_pays_for_the_earlier_work() {
     let (mut alliance, id) = ten_across(Default::default());
     make(&mut alliance, id, 0, 60, (10, 0));
     make(&mut alliance, id, 1, 60, (8, 2));
-    assert_eq!(totals(&alliance), [60_000, 36_000, 3000, 28_800 - 7800]);
+    assert_eq!(totals(&alliance), [60_000, 39_000, 0, 28_800 - 7800]);
     at(&mut alliance, TEN + HOUR, "m2", lose(id, 3));
-    assert_eq!(totals(&alliance), [37_500, 36_000, 3000, 18_000 - 19_500]);
-    assert_eq!(lines(&alliance, &of("ya")), [36_000]);
+    assert_eq!(totals(&alliance), [37_500, 39_000, 0, 18_000 - 19_500]);
+    assert_eq!(lines(&alliance, &of("ya")), [36_000, 3000]);
     bill(&mut alliance, correction(id, 50)).expect("in time");
-    assert_eq!(totals(&alliance), [34_500, 30_000, 3000, 18_000 - 16_500]);
+    assert_eq!(totals(&alliance), [34_500, 33_000, 0, 18_000 - 16_500]);
 }
 
 #[test]
@@ -39,7 +39,7 @@ fn vat_and_fee_are_due_on_the_good_pieces_only() {
     let (mut alliance, id) = ten_across(CommercialTerms { vat_bp: 2000, fee_bp: 1000, ..Default::default() });
     make(&mut alliance, id, 0, 60, (10, 0));
     make(&mut alliance, id, 1, 60, (8, 2));
-    assert_eq!(totals(&alliance), [60_000, 27_000, 2500, 15_700]);
+    assert_eq!(totals(&alliance), [60_000, 27_000 + 2500, 0, 15_700]);
     assert_eq!([Account::Tax, Account::Fee].map(|account| total(&alliance, &account)), [10_000, 4800]);
 }
 
@@ -48,9 +48,9 @@ fn each_member_pays_for_its_own_scrap() {
     let (mut alliance, id) = ten_across(Default::default());
     make(&mut alliance, id, 0, 60, (8, 2));
     make(&mut alliance, id, 1, 48, (8, 0));
-    assert_eq!(totals(&alliance), [60_000, 28_800 - 600, 3000, 28_800]);
+    assert_eq!(totals(&alliance), [60_000, 28_800 - 600 + 3000, 0, 28_800]);
     at(&mut alliance, TEN + HOUR, "m2", lose(id, 8));
-    assert_eq!(totals(&alliance), [0, 28_800 - 600, 3000, -28_800 - 2400]);
+    assert_eq!(totals(&alliance), [0, 28_800 - 600 + 3000, 0, -28_800 - 2400]);
 }
 
 #[test]
@@ -65,11 +65,11 @@ fn work_on_a_lot_that_another_member_loses_is_paid_both_times() {
             vec![done(id, 1, 60, (10, 0)), lose(id, 10)],
         ];
         reports[way].iter().for_each(|what| at(&mut alliance, TEN + HOUR, "m2", what.clone()));
-        assert_eq!(totals(&alliance), [0, 36_000, 3000, -39_000]);
+        assert_eq!(totals(&alliance), [0, 39_000, 0, -39_000]);
         let again = vec![move_to("b000001", 0, "m1", EIGHT + DAY), move_to("b000001", 1, "m2", TEN + DAY)];
         alliance.plan(PlanKind::Repair, again).expect("free");
         (0..2).for_each(|k| make(&mut alliance, id, k, 60, (10, 0)));
-        assert_eq!(totals(&alliance), [75_000, 72_000, 6000, -3000]);
+        assert_eq!(totals(&alliance), [75_000, 78_000, 0, -3000]);
     }
 }
 

@@ -61,15 +61,15 @@ fn a_member_is_paid_its_net_income_with_its_own_vat() {
     let collected_fen = balance(&alliance, &Account::Tax);
     rate(&mut alliance, 1300);
     close(&mut alliance, month);
-    // Of 360.00, VAT is 41.42 and the fee 9.55. `bao` has no rate.
+    // Of 360.00, VAT is 41.42 and the fee 9.55. `ya` also earns 26.55 for the trip. `bao` has no rate.
     assert_eq!(
         [of("ya"), of("bao")].map(|member| lines(&alliance, &member)),
-        [vec![30_903, 4017], vec![30_903]]
+        [vec![30_903, 2655, 4363], vec![30_903]]
     );
-    assert_eq!(balance(&alliance, &Account::Tax), collected_fen - 4017);
-    assert_eq!(alliance.state.ledger().outstanding_fen(&of("ya"), month), 34_920);
+    assert_eq!(balance(&alliance, &Account::Tax), collected_fen - 4363);
+    assert_eq!(alliance.state.ledger().outstanding_fen(&of("ya"), month), 37_921);
     alliance.tick(MONDAY + 40 * DAY);
-    assert_eq!(alliance.state.overdue_amounts(&of("ya")), [(10, 34_920)]);
+    assert_eq!(alliance.state.overdue_amounts(&of("ya")), [(10, 37_921)]);
 }
 
 #[test]
@@ -152,10 +152,9 @@ fn set_off_and_plausibility_use_the_gross_amount() {
     alliance.ok(operator(), Command::PutBuyer(Buyer { id: buyer("bo").id, name: "Bo".into() }));
     let (id, month) = (across(&mut alliance), alliance.state.current_month());
     (0..2).for_each(|k| make(&mut alliance, id, k, 60, (1, 0)));
-    recommend(&mut alliance);
     let payout = NewPayment {
         account: of("ya"),
-        amount_fen: 40_680,
+        amount_fen: 44_070,
         is_received: false,
         reference: "r".into(),
         note: String::new(),
@@ -166,9 +165,9 @@ fn set_off_and_plausibility_use_the_gross_amount() {
 
     let link = AccessChange::Link { member: MemberId::trusted("ya"), buyer: Some(buyer("bo").id) };
     alliance.ok(operator(), Command::Access(link.into()));
-    assert_eq!(alliance.state.with_input_vat().set_off_fen(&bo(), month), 40_680);
+    assert_eq!(alliance.state.with_input_vat().set_off_fen(&bo(), month), 44_070);
     close(&mut alliance, month);
-    assert_eq!([balance(&alliance, &bo()), balance(&alliance, &of("ya"))], [75_000 - 40_680, 0]);
+    assert_eq!([balance(&alliance, &bo()), balance(&alliance, &of("ya"))], [75_000 - 44_070, 0]);
 }
 
 #[test]
@@ -180,8 +179,6 @@ fn a_mistyped_tax_number_or_an_unusual_rate_is_questioned_once() {
         let refusal = alliance.state.question_profile(&operator(), &profile, vat_bp).err();
         refusal.map(|refusal| refusal.message.id().to_owned())
     };
-    assert_eq!(doubt(&alliance, "91350100M000100Y44", None), None);
-    recommend(&mut alliance);
     for (typed, vat_bp, expected) in [
         ("9135 0100 m000 100y 43", Some(1300), None),
         ("350100123456789", Some(0), None),

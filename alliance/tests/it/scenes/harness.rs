@@ -481,8 +481,7 @@ impl Run {
         self.trace.push(format!("{revision:>4}  {}", told(&entry, self.state.now())));
         // The same moment, but nothing asked: what a refusal must leave.
         let mut passed = self.state.clone();
-        let tick = Entry { request: None, command: Command::Tick, ..entry.clone() };
-        let expiring = passed.apply(revision, &tick).changes;
+        let expiring = internals::pass_time(&mut passed, revision, entry.at);
         let preview = match &entry.command {
             Command::WithdrawOffer { offer, .. } => Some(passed.preview_withdraw(&entry.caller, offer)),
             _ => None,

@@ -2,11 +2,10 @@
 
 use super::capacity::sees_plant;
 use crate::wire::Mapped as _;
-use millpool_alliance::disturbance::DisturbanceCause;
 use millpool_alliance::ledger::Account;
 use millpool_alliance::registry::Role;
 use millpool_alliance::reports::{MovedStep, PlannedStart};
-use millpool_alliance::{BookingId, Caller, State};
+use millpool_alliance::{BookingId, Caller, Disturbance, State};
 use millpool_proto::v1;
 use std::collections::BTreeSet;
 
@@ -31,7 +30,7 @@ pub(super) fn of(state: &State, caller: &Caller) -> Option<v1::LastDisturbance> 
     Some(v1::LastDisturbance {
         at_s: record.at,
         kind: record.kind.map_or(0, |kind| kind.wire()),
-        cause: disturbance.and_then(DisturbanceCause::shown).map_or(0, |cause| cause.wire()),
+        cause: disturbance.and_then(Disturbance::shown_cause).map_or(0, |cause| cause.wire()),
         steps: steps.wire(),
         promises_saved: endangered.difference(&at_risk).count() as u32,
         promises_at_risk: at_risk.len() as u32,

@@ -1,7 +1,9 @@
 //! Idempotency records, as snapshots store them.
 
+use super::convert::english;
 use super::convert::present;
 use super::{Mapped, required};
+use millpool_alliance::command::RefusedEvent;
 use millpool_alliance::command::Reply;
 use millpool_alliance::idempotency::{Answer, AnswerKey};
 use millpool_alliance::{Booking, BookingId, Refusal, SessionId};
@@ -30,7 +32,7 @@ oneof! {
         },
     }
 }
-structs! { (seq: u64, reason: String) => v1::RefusedEvent { seq, reason } }
+structs! { RefusedEvent => v1::RefusedEvent { seq, reason as english } }
 map!(mod number, SessionId => u64, |own| own.number(), |wire| Ok(SessionId::numbered(wire)));
 
 // Bookings take most of the records' memory. A reply usually equals the current booking, so the two share what is equal.

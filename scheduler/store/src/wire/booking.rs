@@ -228,7 +228,7 @@ pub fn whole(state: &State, whole: Whole<'_>) -> v1::Booking {
     }
     for lot in &whole.lots[1..] {
         shown.assignments.extend((0..lot.steps.len()).filter_map(|k| changed_assignment(state, lot, k)));
-        shown.disturbances.extend(disturbances(state, lot));
+        shown.disturbances.extend(disturbances(lot));
         shown.revision = shown.revision.max(lot.revision);
     }
     shown.disturbances.sort_by_key(|d| d.at_s);
@@ -271,11 +271,6 @@ pub fn plant_of(state: &State, machine: &MachineId) -> String {
     state.stations().get(machine).map(|s| s.machine.plant.to_string()).unwrap_or_default()
 }
 
-/// One lot as its buyer sees it who asks `now`.
-pub fn booking_by(state: &State, b: &Booking, now: i64) -> v1::Booking {
-    v1::Booking { at_risk: state.is_in_doubt(b, now), late_s: state.late_s(b, now), ..booking(state, b) }
-}
-
 /// One lot, as the change that is reported left it.
 pub fn booking(state: &State, b: &Booking) -> v1::Booking {
     v1::Booking {
@@ -288,7 +283,7 @@ pub fn booking(state: &State, b: &Booking) -> v1::Booking {
         promise: Some(full_promise(state, b, &[], &b.promise)),
         hold_expires_at_s: b.hold_expires_at,
         completes_at_s: b.completes_at().unwrap_or(0),
-        disturbances: disturbances(state, b),
+        disturbances: disturbances(b),
         at_risk: b.at_risk(),
         created_at_s: b.created_at,
         revision: b.revision,
@@ -327,12 +322,11 @@ pub fn obstacle(o: &Obstacle) -> v1::Obstacle {
     }
 }
 
-/// A lot's disturbances. Under the fair rules, times that the buyer has approved are none.
-fn disturbances(state: &State, lot: &Booking) -> Vec<v1::Disturbance> {
-    let is_fair = state.is_shown_as_fair(lot.id);
-    let is_agreed = |it: &Disturbance| is_fair && it.cause == Some(DisturbanceCause::NewTimes);
+/// A lot's disturbances. Times that the buyer has approved are none.
+fn disturbances(lot: &Booking) -> Vec<v1::Disturbance> {
+    let is_agreed = |it: &Disturbance| it.cause == Some(DisturbanceCause::NewTimes);
     let shown = |it: &Disturbance| v1::Disturbance {
-        cause: DisturbanceCause::shown(it).map_or(0, |cause| cause.wire()),
+        cause: it.shown_cause().map_or(0, |cause| cause.wire()),
         ..it.wire()
     };
     lot.disturbances.iter().filter(|it| !is_agreed(it)).map(shown).collect()

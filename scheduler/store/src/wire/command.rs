@@ -128,7 +128,7 @@ pub fn decode(bytes: &[u8], newest: Format) -> Result<Entry, Refusal> {
 }
 
 /// [`decode`] with the entry's actor, which a replay needs to arrive at the same audit log.
-pub fn decode_by(bytes: &[u8], newest: Format) -> Result<(Entry, Option<Actor>), Refusal> {
+pub(crate) fn decode_by(bytes: &[u8], newest: Format) -> Result<(Entry, Option<Actor>), Refusal> {
     let broken = |e: prost::DecodeError| {
         Refusal::new(Reason::InvalidField, msg!("stored-entry-invalid", "log entry: {e}", e))
     };

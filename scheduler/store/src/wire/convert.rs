@@ -64,6 +64,9 @@ map! {
     |number| read_format(what, number, known)
 }
 
+// A message of which only the English text is stored.
+map!(mod english, Message => String, |own| own.to_string(), |text| Ok(Message::verbatim(text)));
+
 // The typed form beside an English text. A malformed one is dropped, and the text remains.
 map! {
     mod tolerant, Option<Message> => Option<v1::TypedMessage>,

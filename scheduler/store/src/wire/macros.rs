@@ -74,7 +74,7 @@ macro_rules! map {
     };
 }
 
-/// Maps structs as `Own => package::Message { fields }`. A tuple names its items: `(seq: u64, reason: String)`.
+/// Maps structs as `Own => package::Message { fields }`. A tuple names its items: `(plant: PlantId, since: i64)`.
 macro_rules! structs {
     (mod $name:ident $(($($parameters:tt)*))?, $own:ident => $wire:path { $($fields:tt)* }) => {
         structs!(@one [mod $name $(($($parameters)*))?] $own, $wire, { $($fields)* });

@@ -142,7 +142,7 @@ pub fn station(state: &State, s: &Station, redacted: bool) -> v1::Machine {
 }
 
 /// Reads a machine's reported state; an unrecognised number is `Unknown`.
-pub fn read_machine_state(value: i32) -> MachineState {
+pub(crate) fn read_machine_state(value: i32) -> MachineState {
     MachineState::read(value).unwrap_or(MachineState::Unknown)
 }
 

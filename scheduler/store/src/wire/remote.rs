@@ -1,6 +1,6 @@
 //! Protobuf mapping of remote sessions and their commands.
 
-use super::convert::{present, tolerant, unsigned};
+use super::convert::{tolerant, unsigned};
 use super::registry::machine_state;
 use super::{Mapped, unknown_enum};
 use millpool_alliance::booking::Progress;
@@ -10,7 +10,7 @@ use millpool_alliance::registry::Role;
 use millpool_alliance::remote::{
     Asked, Closed, Interlock, Outcome, RemoteCommand, Session, TakenBack, Verb, Verdict,
 };
-use millpool_alliance::{PrincipalId, Reason, Refusal, SessionId, State};
+use millpool_alliance::{PrincipalId, Reason, Refusal, State};
 use millpool_messages::msg;
 use millpool_proto::v1;
 
@@ -157,10 +157,4 @@ fn read_by(by: &str) -> Result<Caller, Refusal> {
             Err(Refusal::of_field(Reason::InvalidField, "command.by", by, msg!("accepted-caller", "ROLE:ID")))
         }
     }
-}
-
-/// Reads what an agent tells of a command.
-pub fn read_answered(a: v1::RemoteAnswered) -> Result<(SessionId, u32, Outcome), Refusal> {
-    let outcome = present::read(a.outcome, "remote_answered.outcome")?;
-    Ok((SessionId::parse(&a.session_id)?, a.nonce, outcome))
 }

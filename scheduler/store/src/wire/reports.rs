@@ -1,6 +1,7 @@
 //! The sources of counts, and refused events.
 
 use super::Mapped;
+use super::convert::english;
 use millpool_alliance::reports::{
     Aftermath, CountSource, FinalCount, MovedStep, PendingCount, PlannedStart, RefusedReport, ReportImage,
     StepTimes,
@@ -23,7 +24,7 @@ structs! {
     PlannedStart => v1::PlannedStart { machine: machine_id, start: start_s }
     FinalCount => pb::FinalCount { booking: booking_id, operation, source }
     PendingCount => pb::PendingCount { booking: booking_id, machine: machine_id, seq, source }
-    RefusedReport => pb::RefusedReport { plant: plant_id, outbox: outbox_id, seq, reason }
+    RefusedReport => pb::RefusedReport { plant: plant_id, outbox: outbox_id, seq, reason as english }
     ReportImage => pb::ReportImage { counts, pending_counts, refused_reports, aftermath, step_times }
     StepTimes => pb::StepTimes { lot: booking_id, operation, machine: machine_id, amended_at, agreed_start, named_end }
 }

@@ -60,7 +60,7 @@ fn times_are(start: i64, end: i64) -> bool {
 }
 
 /// Reads an account.
-pub fn read_account(a: pb::Account) -> Result<UsageTracker, Refusal> {
+pub(crate) fn read_account(a: pb::Account) -> Result<UsageTracker, Refusal> {
     let account = unchecked::read(a)?;
     let is_lent_soundly = account.lent.windows(2).all(|pair| pair[0].end <= pair[1].start)
         && account.lent.iter().all(|w| w.start < w.end && times_are(w.start, w.end));
@@ -94,7 +94,7 @@ pub fn tally(((machine, grain, start), counted): &(TallyKey, Arc<Counted>)) -> p
 }
 
 /// Reads a tally.
-pub fn read_tally(t: pb::Tally) -> Result<(TallyKey, Arc<Counted>), Refusal> {
+pub(crate) fn read_tally(t: pb::Tally) -> Result<(TallyKey, Arc<Counted>), Refusal> {
     let length = t.end_s.saturating_sub(t.start_s);
     let spent_sound = t.spent.len() <= KINDS_MAX && t.spent.iter().all(|s| (1..=length).contains(&s.seconds));
     // The day that now is has begun before now, and ends after it.

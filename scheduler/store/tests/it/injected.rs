@@ -13,7 +13,6 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
     ("rules/acts.rs", "open_steps", "a_refused_step_says_what_can_be_done_instead"),
     ("fair/views.rs", "expected_fen", "both_sides_expect_a_one_off_cost_once"),
     ("fair/views.rs", "pieces_to_work", "a_plant_is_to_make_only_the_pieces_that_it_has_counted"),
-    ("fair/views.rs", "is_shown_as_fair", "a_later_remake_leaves_the_shown_promise_alone"),
     ("schedule/forecast.rs", "completion", "pieces_that_return_early_from_an_outside_step_go_on_early"),
     ("fulfilment/rules/invariants.rs", "check", "parts_can_come_in_two_boxes"),
     ("rules/transfers.rs", "whereabouts", "an_overruled_or_withdrawn_rejection_leaves_good_pieces"),
@@ -58,6 +57,7 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
         "passes_for_own_cause",
         "a_plant_cannot_pass_its_breakdown_off_as_a_cause_that_is_nobodys_fault",
     ),
+    ("fair/stock.rs", "pieces_after", "a_return_of_more_than_the_plant_has_had_is_corrected"),
     // A recorded log has no actors, damaged plans or restores, and is too short to fill a quota.
     ("access/rules.rs", "note_issuer", "whoever_invites_an_agent_is_the_issuer_of_its_token"),
     ("replication/upgrade.rs", "Feature::OwnAssumedProgress", "an_upgrade_repairs_a_stored_overlap"),

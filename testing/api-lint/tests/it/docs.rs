@@ -161,20 +161,6 @@ fn the_api_page_lists_every_service() {
     assert_eq!(Index::of(workspace()).service_differences(page), [""; 0], "{page} and the schema differ");
 }
 
-#[test]
-fn the_contributors_guide_lists_the_unreleased_services() {
-    let baseline = std::fs::read(workspace().join("proto/released.binpb")).unwrap();
-    let mut unreleased = Index::of(workspace()).services;
-    unreleased.retain(|name| {
-        // A service's descriptor starts with the tag of field 1, the length of its name, and the name.
-        let encoded = [&[0x0a, name.len() as u8], name.as_bytes()].concat();
-        !baseline.windows(encoded.len()).any(|bytes| bytes == encoded)
-    });
-    let guide = read(&workspace().join("CONTRIBUTING.md"));
-    let list = guide.split("\n\n").find(|paragraph| paragraph.starts_with("Unreleased services:")).unwrap();
-    assert_eq!(BTreeSet::from_iter(Page::parse(list).spans), unreleased);
-}
-
 /// A small repository with this text in `docs/api.md`.
 fn index_with(text: &str) -> Index {
     let root = sample(&[

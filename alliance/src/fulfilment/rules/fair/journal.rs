@@ -64,7 +64,8 @@ impl State {
                 .losses
                 .iter()
                 .filter(|loss| (loss.lot, loss.operation) == (lot.id, k) && !loss.is_unworked);
-            let made = i64::from(pieces_to(lot, k + 1) + later.map(|loss| loss.pieces).sum::<u32>());
+            let lost_later: u32 = later.map(|loss| loss.pieces).sum();
+            let made = i64::from(self.pieces_after(t, lot, k, &plant) + lost_later);
             let held = i64::from(self.held_at(t, lot, k, &plant));
             let spare = self.spare_blanks(t, lot).into_iter().find(|held| k == 0 && held.stop == plant);
             let subject = t.job_of(lot.id, k).map_or(0, |job| job.id);

@@ -55,6 +55,22 @@ impl State {
         self.fulfilment.put(Arc::new(t));
     }
 
+    /// Corrects what the plants are to return of a booking's cancelled lots.
+    pub(crate) fn migrate_returns(&mut self, id: BookingId) {
+        let lots = self.lots(&id);
+        let Some(mut t) = self.traveller(id).map(|t| Traveller::clone(t)) else { return };
+        let Some(whole) = Whole::of(&lots).filter(|whole| !whole.first.order.is_slot()) else { return };
+
+        for lot in lots.iter().filter(|lot| lot.status == Status::Cancelled) {
+            self.plan_transfers(&mut t, lot, stage_of(lot));
+        }
+        if self.traveller(id).is_some_and(|stored| stored.transfers != t.transfers) {
+            self.derive_todos(&mut t, whole);
+            t.next_timeout = self.next_timeout(&t);
+            self.fulfilment.put(Arc::new(t));
+        }
+    }
+
     /// The traveller of a booking that had none. Its plants have their work already, so none is asked to review it.
     fn reconstruct_traveller(&mut self, whole: Whole<'_>) -> Traveller {
         let mut t = Traveller::new(whole.first.id, whole.first.buyer.clone());

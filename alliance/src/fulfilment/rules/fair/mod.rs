@@ -60,7 +60,7 @@ impl State {
 
     /// Whether a lot's booking follows the rules for fair outcomes.
     #[cfg_attr(feature = "planted", track_caller)]
-    pub fn is_fair(&self, lot: BookingId) -> bool {
+    pub(crate) fn is_fair(&self, lot: BookingId) -> bool {
         self.regime(lot).has_fair_outcomes()
     }
 

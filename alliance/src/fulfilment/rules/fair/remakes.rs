@@ -6,7 +6,7 @@ use crate::orders::arrange::Layout;
 
 impl State {
     /// Whether the buyer can say with a rejection which remedy it wants.
-    pub fn allows_wanted_remedy(&self, lot: BookingId) -> bool {
+    fn allows_wanted_remedy(&self, lot: BookingId) -> bool {
         self.applies(BookingRule::OwedRemakes, lot)
     }
 

@@ -86,7 +86,23 @@ impl State {
         // Rejected parts are written off, and were delivered all the same.
         let rejections = t.rejections.iter().filter(|it| it.lot == lot.id && k as usize == lot.steps.len());
         let rejected: u32 = rejections.map(|rejection| self.record_of(lot.id).lost(rejection.id)).sum();
-        Some(Holding { stop, is_treated, pieces: (pieces_to(lot, k) + rejected).into() })
+        let pieces = self.pieces_after(t, lot, before, &stop) + rejected;
+        Some(Holding { stop, is_treated, pieces: pieces.into() })
+    }
+
+    /// The pieces that an operation leaves at its plant. One that a cancellation ended may have had fewer than the lot.
+    pub(super) fn pieces_after(&self, t: &Traveller, lot: &Booking, k: u32, plant: &Stop) -> u32 {
+        let pieces = pieces_to(lot, k + 1);
+        let progress = &lot.steps[k as usize].progress;
+        let is_short = matches!(*progress, Progress::Finished { pieces_good, .. } if pieces_good < pieces);
+        if lot.status != Status::Cancelled || !is_short || !self.has(Feature::ReturnsHeldPieces) {
+            return pieces;
+        }
+
+        match self.held_at(t, lot, k, plant) {
+            0 => pieces,
+            held => held.min(pieces),
+        }
     }
 
     /// What each stop holds in a stage, with what is on its way there.

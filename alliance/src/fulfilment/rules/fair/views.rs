@@ -37,18 +37,9 @@ impl State {
         })
     }
 
-    /// Whether a booking is shown by the fair rules. A watch may show one that has been purged since, and then only the policy
-    /// says which rules it had.
-    pub fn is_shown_as_fair(&self, lot: BookingId) -> bool {
-        match self.bookings().get(&lot.whole()) {
-            Some(_) => self.is_fair(lot),
-            None => self.has_fair_outcomes(),
-        }
-    }
-
-    /// The promise that the buyer is shown. Under the fair rules, a remake has its own date and leaves it alone.
+    /// The promise that the buyer is shown. A remake has its own date and leaves it alone.
     pub fn promised_by(&self, whole: Whole<'_>) -> i64 {
-        let lots = whole.current().filter(|lot| !lot.is_remake || !self.is_shown_as_fair(lot.id));
+        let lots = whole.current().filter(|lot| !lot.is_remake);
         lots.map(|lot| lot.promise.by).fold(0, i64::max)
     }
 

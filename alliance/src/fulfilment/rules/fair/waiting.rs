@@ -2,7 +2,6 @@
 //! counts the time that has passed against them, so no tick is needed.
 
 use super::*;
-use crate::orders::disturbance::is_blameless;
 use crate::schedule::line::Occupation;
 
 /// Most setbacks that a lot keeps; the oldest goes first.
@@ -270,7 +269,7 @@ impl State {
         let tracked = t.lots.get(usize::from(lot.id.lot()));
         let member = self.owner_of(&last.machine).map(|owner| Account::Member(owner.member));
         let party = match last.kind {
-            _ if is_blameless(last) => tracked.and_then(|tracked| tracked.liable.clone()),
+            _ if last.is_blameless() => tracked.and_then(|tracked| tracked.liable.clone()),
             // A plant that starts late because the pieces came late passes that delay on.
             DisturbanceKind::LatePart => {
                 let delays = self.record_of(lot.id).lot(lot.id).map(|record| record.delays_at(self.now));

@@ -3,7 +3,6 @@
 use crate::ledger::Bill;
 use crate::ledger::rules::delays::late_credit;
 use crate::orders::booking::Status;
-use crate::orders::disturbance::is_blameless;
 use crate::orders::lots::Whole;
 use crate::state::State;
 
@@ -19,7 +18,7 @@ impl State {
             let late = whole.current().find(|lot| lot.lateness_s() != Some(0));
             bill.delayed_by = late.and_then(|lot| {
                 bill.delayed_by.take().or_else(|| {
-                    self.owner_of(&lot.disturbances.last().filter(|last| !is_blameless(last))?.machine)
+                    self.owner_of(&lot.disturbances.last().filter(|last| !last.is_blameless())?.machine)
                 })
             });
         }

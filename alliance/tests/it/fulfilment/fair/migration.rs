@@ -1,9 +1,10 @@
 //! The raise to format 21. `scheduler/store/tests` also raises every recorded log.
 
-use super::supplies::{price, with_lists, with_supplied_order};
+use super::supplies::{finished_part, price, with_lists, with_supplied_order};
 use super::*;
+use millpool_alliance::ledger::{Billing, Resolution};
 use millpool_alliance::registry::Policy;
-use millpool_alliance::{Format, State};
+use millpool_alliance::{Format, State, internals};
 
 const EVERYBODY: [&str; 5] = ["bo", "a", "b", "c", "op"];
 
@@ -78,6 +79,52 @@ fn supplies_that_were_charged_with_their_operation_are_not_charged_again() {
 }
 
 #[test]
+fn supplies_that_a_disagreement_withholds_are_charged_when_it_ends() {
+    let paid = [false, true].map(|is_raised| {
+        let mut shop = with_lists(Shop::in_format(Format::V18, TERMS));
+        shop.book(finished_part(shaft(2)), &[("a", MONDAY + 6 * HOUR), ("c", MONDAY + 12 * HOUR)]);
+        shop.make(0);
+        shop.answer("a", TodoKind::Send, Action::Send);
+        let leg = shop.subject("c", TodoKind::Receive);
+        shop.count("c", Action::Receive, leg, 18).unwrap();
+        shop.make_now("c", 1, 18);
+        assert!(shop.alliance.state.withholds_charges(shop.id));
+
+        if is_raised {
+            shop.raise();
+        }
+        shop.count("a", Action::CorrectCount, leg, 18).unwrap();
+        shop.answer("c", TodoKind::Send, Action::Send);
+        shop.fen(["bo", "c"])
+    });
+    assert_eq!(paid[1], paid[0]);
+}
+
+#[test]
+fn supplies_that_a_ruling_has_credited_are_not_charged_again() {
+    for left_fen in [0, 700] {
+        let mut shop = supplied(&["a", "c"]);
+        shop.make(0);
+        let ([charged_fen], entry) = (shop.fen(["bo"]), shop.entries()[0].clone());
+        let ruling = Resolution {
+            account: account("bo"),
+            entry: entry.id,
+            credit_fen: charged_fen - left_fen,
+            from_alliance: false,
+            remaining_fen: charged_fen,
+            text: "bad".into(),
+        };
+        let dispute = Billing::Dispute { account: account("bo"), entry, reason: "bad".into() };
+        shop.run("bo", Command::Billing(dispute.into())).unwrap();
+        shop.run("op", Command::Billing(Billing::Resolve(ruling).into())).unwrap();
+
+        shop.raise();
+        internals::settle_all(&mut shop.alliance.state);
+        assert!(shop.fen(["bo"])[0] <= left_fen, "{:?}", shop.fen(["bo"]));
+    }
+}
+
+#[test]
 fn a_promise_for_when_the_parts_can_leave_stays_one() {
     let mut shop = supplied(&["a"]);
     shop.raise();
@@ -122,6 +169,19 @@ fn missing_material_stays_to_be_sent() {
 
     shop.raise();
     assert_eq!(shop.to_send(), ["bo c 8"]);
+}
+
+#[test]
+fn a_return_of_more_than_the_plant_has_had_is_corrected() {
+    let mut shop = Shop::in_format(Format::V20, TERMS);
+    shop.book(sent_by_buyer(shaft(1)), &[("c", MONDAY + 6 * HOUR)]);
+    shop.act("c", Action::Receive, shop.leg(Cargo::Material), |act| act.pieces = 12).unwrap();
+    shop.report("c", started(&shop.id, 0)).unwrap();
+    shop.cancel("op").unwrap();
+    assert_eq!(shop.legs(), ["bo c 12", "c bo 20"]);
+
+    shop.raise();
+    assert_eq!(shop.legs(), ["bo c 12", "c bo 12"]);
 }
 
 #[test]

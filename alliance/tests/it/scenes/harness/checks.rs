@@ -85,7 +85,10 @@ impl Checked<'_> {
             _ => None,
         };
         let own_choice = suspended(Role::Member).is_none()
-            && !matches!(self.entry.command, Command::Report { .. } | Command::WithdrawOffer { .. })
+            && !matches!(
+                self.entry.command,
+                Command::Tick | Command::Report { .. } | Command::WithdrawOffer { .. }
+            )
             && !planning::may_disturb(&self.entry.command);
         for was in self.passed.bookings().values() {
             let id = &was.id;
@@ -100,6 +103,14 @@ impl Checked<'_> {
                     &(&is.order, is.status, is.at_risk()),
                     &(order, was.status, false),
                 )?;
+                continue;
+            }
+            // Cancelling a stalled job splits off the pieces that it has finished.
+            if is.order.quantity < was.order.quantity && matches!(self.entry.command, Command::Cancel { .. })
+            {
+                let total =
+                    |state: &State| state.lots(&id.whole()).iter().map(|lot| lot.order.quantity).sum();
+                equal::<i64>("the pieces of all lots", &total(self.after), &total(self.passed))?;
                 continue;
             }
             if (is.buyer.clone(), is.order.clone(), is.created_at)
@@ -117,7 +128,8 @@ impl Checked<'_> {
                         && matches!(&self.entry.command, Command::Cancel { booking, .. } if booking == id)
                 }
                 (Status::Confirmed, Status::Completed) | (Status::Completed, Status::Confirmed) => {
-                    matches!(self.entry.command, Command::Report { .. })
+                    // A tick releases a held report.
+                    matches!(self.entry.command, Command::Report { .. } | Command::Tick)
                 }
                 _ => false,
             };

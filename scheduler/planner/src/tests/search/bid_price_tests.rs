@@ -95,9 +95,15 @@ fn an_hour_that_is_about_to_be_lost_is_free_and_nobody_pays_the_price() {
 }
 
 #[test]
-fn a_negative_bid_price_is_refused() {
+fn bid_prices_need_format_20() {
     let mut alliance = mills(&["mill"]);
+    let command = put(&alliance, "mill", 100);
+    let mut image = alliance.state.image();
+    image.format = Format::V19;
 
     assert_eq!(alliance.refused(operator(), put(&alliance, "mill", -1)).reason, Reason::InvalidField);
-    alliance.ok(operator(), put(&alliance, "mill", 100));
+    alliance.ok(operator(), command.clone());
+
+    alliance.state = State::from_image(image);
+    assert!(alliance.refused(operator(), command).message.english().contains("needs storage format 20"));
 }
