@@ -1,10 +1,14 @@
 //! Data of release 297c7f1: jobs, transfers, roles, tokens, slots, enquiries, parts, learned times and retired audit keys.
 
-use super::{Site, difference, gunzip, output, words};
+use super::listing::read_listing;
+use super::{Site, difference, output, words};
 use serde_json::{Value, json};
 
 const RECORDED_AT_MS: i64 = 1_797_823_764_000;
 const BUYERS: [&str; 2] = ["buyer:bolt", "buyer:tern"];
+/// The one-off costs that buyers approved in a counter or booked with a plant's answer, fen.
+const ONE_OFFS: [(&str, i64); 4] =
+    [("b000007", 5000), ("b000010", 18_000), ("b000019", 5000), ("b000022", 18_000)];
 
 fn site(archive: &str) -> Site {
     let site = Site::new(RECORDED_AT_MS);
@@ -44,9 +48,24 @@ fn current(site: &Site, part: &str) -> Result<Value, String> {
     })
 }
 
+/// The recorded listing, with each agreed one-off cost in its booking's price. The release charged it on top.
+fn expected() -> Value {
+    let mut listing = read_listing("format-17/expected.json.gz");
+    let bookings = listing["passing"]["bookings"].as_array_mut().unwrap();
+
+    for (id, one_off_fen) in ONE_OFFS {
+        let booking = bookings.iter_mut().find(|booking| booking["id"] == id).unwrap();
+        let price = &mut booking["promise"]["price"];
+        for field in ["processing_fen", "total_fen"] {
+            price[field] = (price[field].as_i64().unwrap() + one_off_fen).into();
+        }
+    }
+    listing
+}
+
 fn assert_whole(site: &Site) {
     site.wait_until_none(|| site.listing().err());
-    let recorded: Value = serde_json::from_slice(&gunzip("format-17/expected.json.gz")).unwrap();
+    let recorded = expected();
     for (part, old) in ["lasting", "passing"].iter().flat_map(|kind| recorded[kind].as_object().unwrap()) {
         // No command lists saved mappings and order lists. The repeated import below depends on them.
         if !part.starts_with("mapping ") && !part.starts_with("lists ") {

@@ -1,6 +1,6 @@
 //! Data of release 0.2.0: own orders, import layouts, disagreements, overtime, supplies, quotations, VAT and holidays.
 
-use super::listing::{assert_listing, call, column, restore, serve};
+use super::listing::{assert_listing, call, column, read_listing, restore, serve};
 use super::{Site, difference, words};
 use serde_json::{Value, json};
 
@@ -97,8 +97,17 @@ fn current(site: &Site, part: &str, recorded: &Value) -> Value {
     }
 }
 
+/// The recorded listing, with the two bookings that the migration has given fair outcomes.
+fn expected() -> Value {
+    let mut listing = read_listing("format-18/expected.json.gz");
+    for id in ["b000007", "b000017"] {
+        listing["passing"][id]["has_fair_outcomes"] = true.into();
+    }
+    listing
+}
+
 fn assert_whole(site: &Site) {
-    assert_listing(site, "format-18/expected.json.gz", current);
+    assert_listing(site, &expected(), current);
 
     site.run_as("buyer:bolt", "drawings get b000001 --output bolt").unwrap();
     assert_eq!(site.bytes("bolt/bolt.dwg"), site.bytes("kept/bolt.dwg"));

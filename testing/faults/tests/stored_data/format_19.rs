@@ -1,6 +1,6 @@
 //! Data of release 0.3.0: price lines, purchases, claims, feeds, own work, logins and recordings.
 
-use super::listing::{assert_listing, call, column, restore, serve};
+use super::listing::{assert_listing, call, column, read_listing, restore, serve};
 use super::{Site, difference, output, words};
 use serde_json::{Value, json};
 
@@ -178,7 +178,7 @@ fn assert_cursor_resumes(site: &Site, buyer: &str) {
 }
 
 fn assert_whole(site: &Site) {
-    assert_listing(site, "format-19/expected.json.gz", current);
+    assert_listing(site, &read_listing("format-19/expected.json.gz"), current);
 
     // The killed node has the first two companies in its snapshot, and the others in its log.
     for (buyer, member, booking) in [("bolt", "works", "b000009"), ("tern", "forge", "b000025")] {

@@ -1,5 +1,5 @@
 //! Data of release 0.4.0, in two alliances: `recommended` has the preset, and `earlier` has open bookings under the
-//! rules before it.
+//! rules before it, which the raise migrates.
 
 use super::listing::{call, serve};
 use super::{Site, difference, gunzip, output, words};

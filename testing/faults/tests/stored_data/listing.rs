@@ -41,9 +41,12 @@ pub fn column(items: &Value, field: &str) -> Value {
     items.as_array().unwrap().iter().map(|item| item[field].clone()).collect()
 }
 
+pub fn read_listing(fixture: &str) -> Value {
+    serde_json::from_slice(&gunzip(fixture)).unwrap()
+}
+
 /// Compares each part of a recorded listing with `current(site, name, recorded part)`.
-pub fn assert_listing(site: &Site, fixture: &str, current: fn(&Site, &str, &Value) -> Value) {
-    let recorded: Value = serde_json::from_slice(&gunzip(fixture)).unwrap();
+pub fn assert_listing(site: &Site, recorded: &Value, current: fn(&Site, &str, &Value) -> Value) {
     for (part, old) in ["passing", "lasting"].iter().flat_map(|kind| recorded[kind].as_object().unwrap()) {
         assert_eq!(difference(old, &current(site, part, old)), None, "{part}");
     }
