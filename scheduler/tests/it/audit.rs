@@ -52,7 +52,7 @@ async fn a_closed_month_survives_restarts_restores_and_new_nodes() {
         write(
             &operator,
             "RecordPayment",
-            json!({ "account": account, "amountFen": 1, "reference": n.to_string() }),
+            json!({ "account": account, "amountFen": 1, "reference": n.to_string(), "confirmed": true }),
         )
         .await
         .ok();

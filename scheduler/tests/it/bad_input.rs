@@ -209,9 +209,9 @@ async fn hash(cluster: &Cluster) -> u64 {
     cluster.status(0).await.unwrap().state_hash
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn what_cannot_be_is_refused_by_name_and_changes_nothing() {
-    let cluster = Cluster::start(1).await;
+    let cluster = Cluster::simulated(1).await;
     let op = cluster.operator(0);
     found_alliance(&op).await;
     let (bo, li) = (cluster.client(0, "buyer:bo"), cluster.client(0, "buyer:li"));
@@ -238,6 +238,8 @@ async fn what_cannot_be_is_refused_by_name_and_changes_nothing() {
         );
     }
 
+    // The leader logs its review of new bookings within two seconds.
+    tokio::time::sleep(std::time::Duration::from_secs(3)).await;
     let before = hash(&cluster).await;
     let mut t = Table::default();
     for (field, wrong) in orders() {
@@ -646,7 +648,7 @@ async fn who_takes_no_answer_is_refused_after_a_while_and_nobody_else_is() {
     .await;
 }
 
-/// Its successor may know a machine for so heavy a part.
+/// Its successor may have a machine that meets the deadline.
 #[tokio::test(start_paused = true)]
 async fn a_leader_without_a_majority_refuses_no_quote_or_basket() {
     let mut cluster = Cluster::simulated(3).await;
@@ -654,7 +656,8 @@ async fn a_leader_without_a_majority_refuses_no_quote_or_basket() {
     let leader = cluster.leader().await;
     let buyer = cluster.client(leader, "buyer:bo");
 
-    let order = Some(v1::Order { mass_g: 200_000, ..order(vec![operation("a", 60)]) });
+    let order =
+        Some(v1::Order { deadline_s: minutes(40), due_s: minutes(40), ..order(vec![operation("a", 60)]) });
     let codes = async || {
         let mut baskets = v1::quotation_service_client::QuotationServiceClient::new(buyer.line());
         let quote = buyer.booking().quote(v1::QuoteRequest { order: order.clone(), consistency: None }).await;

@@ -113,7 +113,7 @@ async fn a_buyer_quotes_holds_confirms_follows_and_cancels() {
 
     let confirmed = bo.booking().confirm_booking(confirm(&held.id)).await.unwrap().into_inner();
     assert_eq!(confirmed.booking.as_ref().unwrap().status(), BookingStatus::Confirmed);
-    assert_eq!(bo.get(&held.id).await.unwrap(), confirmed.booking.unwrap());
+    assert_eq!(as_written(bo.get(&held.id).await.unwrap()), confirmed.booking.unwrap());
 
     // Others see nothing of it.
     let li = cluster.client(0, "buyer:li");
@@ -357,7 +357,10 @@ async fn followers_pass_writes_on_read_what_was_written_and_let_watchers_go_on()
     for _ in 0..10 {
         let booking = bo.book(order(vec![operation("a", 30)])).await;
         for index in [far, near, leader] {
-            assert_eq!(cluster.client(index, "buyer:bo").get(&booking.id).await.unwrap(), booking);
+            assert_eq!(
+                as_written(cluster.client(index, "buyer:bo").get(&booking.id).await.unwrap()),
+                booking
+            );
         }
         booked.push(booking);
     }
@@ -381,7 +384,7 @@ async fn followers_pass_writes_on_read_what_was_written_and_let_watchers_go_on()
     let consistency = Some(v1::Consistency { serializable: true, min_revision: last });
     let request = v1::GetBookingRequest { booking_id: booked[9].id.clone(), consistency };
     let stale = elsewhere.booking().get_booking(request).await.unwrap().into_inner();
-    assert_eq!(stale.booking.unwrap(), booked[9]);
+    assert_eq!(as_written(stale.booking.unwrap()), booked[9]);
     assert!(stale.header.unwrap().revision >= last);
 
     // A node that was started anew keeps only what came after: it says from where on.
@@ -441,7 +444,11 @@ async fn what_was_quoted_for_nothing_is_not_booked_at_a_price() {
     let operator = cluster.operator(0);
     found_alliance(&operator).await;
     let free = v1::Machine { rate_fen_per_hour: 0, setup_rate_fen_per_hour: 0, ..mill("mill-4", "p-1") };
-    operator.capacity().put_machine(put_machine(free)).await.unwrap();
+    operator
+        .capacity()
+        .put_machine(v1::PutMachineRequest { confirmed: true, ..put_machine(free) })
+        .await
+        .unwrap();
     // Room for one.
     let open = offer("o-mill-4", "mill-4", minutes(24 * 60), minutes(24 * 60 + 100));
     operator.capacity().create_offer(create_offer(open)).await.unwrap();

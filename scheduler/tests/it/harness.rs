@@ -487,6 +487,11 @@ impl Client {
     }
 }
 
+/// A booking without its stage and price lines, which a read adds to what a write or a watch returns.
+pub fn as_written(booking: v1::Booking) -> v1::Booking {
+    v1::Booking { stage: 0, price_lines: Vec::new(), ..booking }
+}
+
 /// What a refusal says to programs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Said {
@@ -617,11 +622,15 @@ pub fn create_offer(offer: v1::Offer) -> v1::CreateOfferRequest {
     v1::CreateOfferRequest { request_id: fresh(), offer: Some(offer), confirmed: false }
 }
 
-/// Two members with a plant each, 10 km apart: `mill-1` and `mill-2` in `p-1` of `acme`, `mill-3` in `p-2`
-/// of `beta`. All open from an hour ago for 20 days, with [plain settings](use_plain_settings).
+/// The plants of [`open_plants`], with [plain settings](use_plain_settings).
 pub async fn found_alliance(client: &Client) {
     use_plain_settings(client).await;
+    open_plants(client).await;
+}
 
+/// Two members with a plant each, 10 km apart: `mill-1` and `mill-2` in `p-1` of `acme`, `mill-3` in `p-2`
+/// of `beta`. All open from an hour ago for 20 days.
+pub async fn open_plants(client: &Client) {
     let mut capacity = client.capacity();
     for (member, name, east_m) in [("acme", "p-1", 0), ("beta", "p-2", 10_000)] {
         capacity.put_member(put_member(member)).await.unwrap();

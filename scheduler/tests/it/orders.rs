@@ -33,6 +33,8 @@ impl Shop {
     ) -> Shop {
         cluster.leader().await;
         let (operator, buyer) = (cluster.operator(0), cluster.client(0, "buyer:bolt"));
+        use_plain_settings(&operator).await;
+
         let (mut capacity, day) = (operator.capacity(), now_s() / DAY * DAY + 2 * DAY);
         capacity.put_member(put_member("acme")).await.unwrap();
         capacity.put_plant(put_plant(plant("p-1", "acme", 0))).await.unwrap();
@@ -78,13 +80,8 @@ impl Shop {
     }
 
     async fn list(&self) -> Vec<v1::Booking> {
-        self.buyer
-            .booking()
-            .list_bookings(v1::ListBookingsRequest::default())
-            .await
-            .unwrap()
-            .into_inner()
-            .bookings
+        let listed = self.buyer.booking().list_bookings(v1::ListBookingsRequest::default()).await;
+        listed.unwrap().into_inner().bookings.into_iter().map(as_written).collect()
     }
 
     async fn plan(&self) -> v1::GetPlanResponse {
@@ -116,8 +113,12 @@ fn with_op(mut order: v1::Order, edit: impl FnOnce(&mut v1::Operation)) -> v1::O
     order
 }
 
+/// Every quote here says what its price covers, and that the plant has no address.
+const STANDING_NOTES: [&str; 2] = ["SCOPE", "PLANT_INCOMPLETE"];
+
+/// The codes of the other notes.
 fn codes(notes: &[v1::Note]) -> Vec<&str> {
-    notes.iter().map(|note| note.code.as_str()).collect()
+    notes.iter().map(|note| note.code.as_str()).filter(|code| !STANDING_NOTES.contains(code)).collect()
 }
 
 fn sizes(assignments: &[v1::Assignment]) -> Vec<u32> {
@@ -139,7 +140,8 @@ async fn each_pause_rule_gives_its_own_date_or_names_the_cause() {
     assert_eq!(automatic.options[0].completes_at_s - shop.day, 14 * HOUR + 24 * 60);
     assert_eq!(codes(&automatic.notes), ["PAUSES"]);
     let fits = with_op(shop.lot(5, 9), |op| op.pause = PauseRule::Automatic.into());
-    assert_eq!(shop.quote(fits).await.unwrap().notes, []);
+    let notes = shop.quote(fits).await.unwrap().notes;
+    assert_eq!(Vec::from_iter(notes.iter().map(|note| note.code.as_str())), STANDING_NOTES);
     for rule in [PauseRule::Unspecified, PauseRule::Never] {
         let refusal = shop.quote(five_hours(rule)).await.unwrap_err();
         assert_eq!(said(&refusal).reason, "NO_CAPACITY");

@@ -28,7 +28,11 @@ struct Shop {
 impl Shop {
     async fn of(mut cluster: Cluster) -> Shop {
         let node = (cluster.leader().await + 1) % cluster.len();
-        found_alliance(&cluster.operator(node)).await;
+        let operator = cluster.operator(node);
+        found_alliance(&operator).await;
+        // A purchase's material travels in working time, which would make its date depend on the day of the test.
+        change_policy(&operator, |policy| policy.fulfilment.as_mut().unwrap().material_transit_s = 0).await;
+
         Shop { api: cluster.client(node, "member:acme").library(), cluster, node, start: minutes(24 * 60) }
     }
 

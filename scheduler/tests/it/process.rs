@@ -53,7 +53,7 @@ async fn a_node_that_is_asked_to_stop_stops_in_good_order_and_comes_back() {
     let _agent = Agent::attach(&cluster.client(leader, "agent:p-1"), "p-1", "a", "box").await.unwrap();
     let status = cluster.terminate(leader).await;
     assert_eq!(status.code(), Some(0), "{}", cluster.log(leader));
-    assert_eq!(bo.get(&booking.id).await.unwrap(), booking);
+    assert_eq!(as_written(bo.get(&booking.id).await.unwrap()), booking);
     bo.book(order(vec![operation("a", 60)])).await;
     cluster.start_node(leader);
     eventually("the node to be back", || async { cluster.status(leader).await }).await;

@@ -120,7 +120,7 @@ async fn an_alliance_goes_on_from_a_backup_in_another_cluster() {
     );
     assert!(restoration.revision < revision && status.header.unwrap().revision > revision + 1_000_000);
     let bo = Client::of(ports[0], "buyer:bo");
-    assert_eq!(bo.get(&kept.id).await.unwrap(), kept);
+    assert_eq!(as_written(bo.get(&kept.id).await.unwrap()), kept);
     assert_eq!(bo.get(&lost.id).await.unwrap_err().code(), Code::NotFound);
     let next = bo.book(order(vec![operation("b", 30)])).await;
     assert!(next.id > lost.id, "{} was given before", next.id);
@@ -176,9 +176,9 @@ async fn what_one_node_of_three_has_is_salvaged() {
     assert_eq!(restore.status.code(), Some(0), "{}", told(&restore));
     let _node = Running(scheduler(&data, "again", &ports, &[]).spawn().unwrap());
     restored(ports[0]).await;
-    assert_eq!(Client::of(ports[0], "buyer:bo").get(&booking.id).await.unwrap(), booking);
+    assert_eq!(as_written(Client::of(ports[0], "buyer:bo").get(&booking.id).await.unwrap()), booking);
     // The node that was salvaged is as it was.
     (0..3).for_each(|index| cluster.start_node(index));
     let leader = cluster.leader().await;
-    assert_eq!(cluster.client(leader, "buyer:bo").get(&booking.id).await.unwrap(), booking);
+    assert_eq!(as_written(cluster.client(leader, "buyer:bo").get(&booking.id).await.unwrap()), booking);
 }

@@ -53,7 +53,7 @@ async fn lead(cluster: &mut Cluster, index: usize) {
 async fn a_new_leader_tells_buyers_to_retry_until_the_last_node_is_upgraded() {
     let mut cluster = Cluster::simulated_with(3, &[("reads", &Format::PREVIOUS.to_string())]).await;
     let leader = cluster.leader().await;
-    found_alliance(&cluster.operator(leader)).await;
+    open_plants(&cluster.operator(leader)).await;
     let booking = cluster.client(leader, "buyer:bo").book(order(vec![operation("a", 60)])).await;
 
     let order = Some(order(vec![operation("b", 5)]));
@@ -65,7 +65,7 @@ async fn a_new_leader_tells_buyers_to_retry_until_the_last_node_is_upgraded() {
         let buyer = cluster.client(index, "buyer:bo");
         let refusal = said(&buyer.booking().book(request.clone()).await.unwrap_err());
         assert_eq!((refusal.code, refusal.reason.as_str()), (Code::Unavailable, "UPGRADING"));
-        assert_eq!(buyer.get(&booking.id).await.unwrap(), booking);
+        assert_eq!(as_written(buyer.get(&booking.id).await.unwrap()), booking);
     }
 
     upgrade_and_lead(&mut cluster, 2).await;

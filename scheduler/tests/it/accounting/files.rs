@@ -54,7 +54,7 @@ async fn hledger_balances_the_journal_to_the_same_totals() {
     books.ok(MEMBER, "billing correct b000001/0 --setup 7m --run 31m --reason typo").await;
     let note = "a    assets:bank  1 CNY ; month:1999-02";
     let account = json!({ "kind": "ACCOUNT_KIND_BUYER", "id": "bo" });
-    let payment = json!({ "requestId": fresh(), "account": account, "amountFen": 123_456_789, "reference": "(R1) | x", "note": note });
+    let payment = json!({ "requestId": fresh(), "account": account, "amountFen": 123_456_789, "reference": "(R1) | x", "note": note, "confirmed": true });
     books.http(OPERATOR).rpc("BillingService/RecordPayment", payment).await.ok();
     books.ok(OPERATOR, "billing journal --output @a.journal").await;
     assert_eq!(books.http(OPERATOR).get("/downloads/ledger.journal").await.bytes, books.read("a.journal"));

@@ -27,7 +27,7 @@ const REFERENCE: &str = "=1+1 <b>法兰</b> ; month:1999-01";
 
 /// An alliance in mid-January 2027, with a fee of 3 % and VAT of 13 %.
 ///
-/// `b000001` is made in the planned time and sent: 450 CNY of work at `acme`, a trip for 65 CNY, and 270 CNY of work at `beta`.
+/// `b000001` is accepted: 450 CNY of work at `acme`, which also earns the trip of 65 CNY, and 270 CNY of work at `beta`.
 struct Books {
     cluster: Cluster,
     folder: tempfile::TempDir,
@@ -75,6 +75,8 @@ impl Books {
             books.ok(member, "report finish b000001 --good 10 --confirm").await;
             books.answer(member, "SEND", "send").await;
         }
+        books.answer(BUYER, "RECEIVE", "receive").await;
+        books.answer(BUYER, "INSPECT_PARTS", "accept-parts").await;
         books
     }
 

@@ -22,7 +22,7 @@ async fn a_month_is_corrected_closed_paid_and_disputed() {
     let january = books.json(OPERATOR, "statement --month 2027-01 --buyer bo").await;
     assert_eq!((&january["total_fen"], &january["provisional"]), (&json!(60_500), &json!(false)));
 
-    books.ok(OPERATOR, "billing pay --buyer bo --amount 6,050 --reference R1").await;
+    books.ok(OPERATOR, "billing pay --buyer bo --amount 6,050 --reference R1 --confirm").await;
     books.ok(OPERATOR, "billing reverse --buyer bo --reference R1 --reason typo").await;
     books.ok(OPERATOR, "billing pay --buyer bo --amount 605 --reference R1").await;
     shows(&books.ok(OPERATOR, "billing settlement --month 2027年1月").await, &["bo 605.00 0.00"]);

@@ -25,7 +25,7 @@ async fn overtime_is_offered_quoted_staffed_and_paid() {
     shows(&books.ok(MEMBER, "overtime").await, &["No overtime is planned."]);
 
     books.ok(BUYER, "book --order @late.json --cheapest").await;
-    shows(&books.ok(BUYER, "show b000003").await, &["630.00", "including 180.00 for overtime"]);
+    shows(&books.ok(BUYER, "show b000003").await, &["630.00", "overtime premium 180.00"]);
     shows(&books.ok(MEMBER, "overtime").await, &["b000003", "180.00", "planned; firm from"]);
     for token in ["member:beta", "buyer:other"] {
         shows(&books.ok(token, "overtime").await, &["No overtime is planned."]);

@@ -35,7 +35,7 @@ async fn a_statement_can_be_paid_from_and_verifies_across_key_rotations() {
         .ok(OPERATOR, "billing details --name <联盟> --bank-account ３１００-0000-1234 --payment-days 10")
         .await;
     books.run(BUYER, "billing details --account bank --bank-account 99999999", 1).await;
-    books.ok(BUYER, "billing details --tax-number 91500000ma0000000x").await;
+    books.ok(BUYER, "billing details --tax-number 91350100m000100y43").await;
     books.ok(OPERATOR, "billing pay --buyer bo --amount 5 --reference R1 --value-date 2027-01-12").await;
     books.close().await;
     books.ok(BUYER, "statement --month 2027-01 --output @s.html").await;
@@ -44,7 +44,7 @@ async fn a_statement_can_be_paid_from_and_verifies_across_key_rotations() {
         &[
             "&lt;联盟&gt;",
             "310000001234",
-            "91500000MA0000000X",
+            "91350100M000100Y43",
             "2027-01-25",
             "2027-01-12",
             "13%",

@@ -1,4 +1,4 @@
-//! A member's VAT on its statement, in the settlement and in the journal. `acme` earns 386.29 CNY net.
+//! A member's VAT on its statement, in the settlement and in the journal. `acme` earns 386.29 CNY net for its work, and 57.52 for the trip.
 
 use super::*;
 
@@ -14,24 +14,24 @@ async fn every_document_has_the_gross_amount_before_and_after_the_close() {
             books.close().await;
         }
         let totals =
-            ["Net income 386.29", "VAT on income 50.22", "To invoice 436.51", "Balance receivable 436.51"];
+            ["Net income 443.81", "VAT on income 57.70", "To invoice 501.51", "Balance receivable 501.51"];
         let statement = books.ok(MEMBER, "statement --month 2027-01").await.replace(" CNY", "");
         shows(&statement, &totals);
-        shows(&statement, &["The alliance pays 436.51", "13% × 386.29 = 50.22"]);
+        shows(&statement, &["The alliance pays 501.51", "13% × 443.81 = 57.70"]);
         for name in ["s.html", "s.csv"] {
             books.ok(MEMBER, &format!("statement --month 2027-01 --lang zh --output @{name}")).await;
         }
-        shows(&books.read("s.html"), &["应开票金额", "50.22", "肆佰叁拾陆元伍角壹分"]);
-        assert_eq!(books.read("s.csv").matches("开票税额,,13%,50.22,").count(), 1);
-        shows(&books.ok(OPERATOR, "billing settlement --month 2027-01").await, &["436.51"]);
-        shows(&books.ok(OPERATOR, "billing ageing").await, &["Member acme ACME -436.51"]);
+        shows(&books.read("s.html"), &["应开票金额", "57.70", "伍佰零壹元伍角壹分"]);
+        assert_eq!(books.read("s.csv").matches("开票税额,,13%,57.7,").count(), 1);
+        shows(&books.ok(OPERATOR, "billing settlement --month 2027-01").await, &["501.51"]);
+        shows(&books.ok(OPERATOR, "billing ageing").await, &["Member acme ACME -501.51"]);
     }
     assert!(books.json("member:beta", "statement --month 2027-01").await["invoice"].is_null());
 
     books.ok(MEMBER, "audit export @s.json --checkpoint @kept --month 2027-01").await;
-    shows(&books.ok(MEMBER, "audit verify @s.json --checkpoint @kept").await, &["To invoice", "436.51"]);
+    shows(&books.ok(MEMBER, "audit verify @s.json --checkpoint @kept").await, &["To invoice", "501.51"]);
     books.ok(OPERATOR, "billing journal --month 2027-01 --output @a.journal").await;
-    shows(&books.read("a.journal"), &["liabilities:tax:input 50.22 CNY liabilities:members:acme -50.22 CNY"]);
+    shows(&books.read("a.journal"), &["liabilities:tax:input 57.70 CNY liabilities:members:acme -57.70 CNY"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -65,12 +65,14 @@ async fn vat_that_is_posted_after_the_months_end_belongs_to_that_month_alone() {
     books.restart_after(21).await;
     // February takes January's charge back at 13 %, and charges 154.52 at 1 %.
     let february =
-        ["Opening balance 436.51", "1% × 154.52 = 1.55; 13% × -386.29 = -50.22", "The alliance pays 156.07"];
+        ["Opening balance 501.51", "1% × 154.52 = 1.55; 13% × -386.29 = -50.22", "The alliance pays 221.07"];
     shows(&books.ok(MEMBER, "statement").await, &february);
     books.ok(OPERATOR, "billing close --month 2027-01").await;
     shows(&books.ok(MEMBER, "statement").await, &february);
 
-    for (month, amounts, vat_entries) in [("2027-01", [38_629, 5022], 1), ("2027-02", [-38_629, 15_452], 0)] {
+    for (month, amounts, vat_entries) in
+        [("2027-01", &[38_629, 5752, 5770][..], 1), ("2027-02", &[-38_629, 15_452], 0)]
+    {
         let statement = books.json(MEMBER, &format!("statement --month {month}")).await;
         let lines = statement["lines"].as_array().unwrap().iter();
         assert_eq!(Vec::from_iter(lines.map(|line| line["amount_fen"].as_i64().unwrap())), amounts);

@@ -147,15 +147,18 @@ async fn eventually_fails(feed: &mut Events) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn cursors_page_through_plain_bookings_and_a_lost_one_names_the_way_back() {
+async fn cursors_page_through_events_and_a_lost_one_names_the_way_back() {
     let cluster = Cluster::start(1).await;
     found_alliance(&cluster.operator(0)).await;
     let buyer = Http::of(&cluster, 0).token("buyer:bo");
     book(&buyer, &order_json()).await;
     write(&buyer, "BookingService/CancelBooking", json!({ "bookingId": ID })).await.ok();
     write(&buyer, "BookingService/Book", json!({ "order": order_json(), "holdS": 1 })).await.ok();
-    eventually("the expiry", async || (kinds(&buyer).await.len() > 3).then_some(())).await;
-    assert_eq!(kinds(&buyer).await, ["BOOKED", "CANCELLED", "HELD", "HOLD_EXPIRED"]);
+    eventually("the expiry", async || (kinds(&buyer).await.len() > 6).then_some(())).await;
+    assert_eq!(
+        kinds(&buyer).await,
+        ["BOOKED", "JOB_ACCEPTED", "READY_TO_SEND", "JOB_ENDED", "CANCELLED", "HELD", "HOLD_EXPIRED"]
+    );
 
     let first = buyer.rpc("EventService/ListEvents", json!({ "limit": 1 })).await.ok();
     let rest = list(&buyer, first["cursor"].as_str().unwrap()).await.ok();
@@ -216,11 +219,11 @@ async fn a_slow_reader_is_dropped_with_its_cursor_and_delays_nobody() {
             Ok(message) => seen.extend(message.unwrap().events),
             Err(status) => break said(&status),
         }
-        assert!(seen.len() < BOOKINGS, "the reader was not dropped");
+        assert!(seen.len() < all.len(), "the reader was not dropped");
     };
     assert_eq!(ending.reason, "WATCHER_TOO_SLOW");
 
-    let rest = v1::ListEventsRequest { cursor: ending.metadata["cursor"].clone(), limit: 0 };
+    let rest = v1::ListEventsRequest { cursor: ending.metadata["cursor"].clone(), limit: 1000 };
     seen.extend(buyer.library().list_events(rest).await.unwrap().events);
     assert_eq!(seen, all);
 }

@@ -42,7 +42,8 @@ async fn an_agent_gets_and_reports_own_work_beside_pool_work() {
         ["b000001"]
     );
     let bars = board(api, "p-1").await.unwrap().machines.into_iter().flat_map(|row| row.bars);
-    assert_eq!(Vec::from_iter(bars.map(|bar| bar.id + &bar.reference)), ["w000001a", "b000001PO-1", ""]);
+    // The pool's job is still provisional, so the plant does not see its reference.
+    assert_eq!(Vec::from_iter(bars.map(|bar| bar.id + &bar.reference)), ["w000001a", "b000001", ""]);
     let session = v1::OpenSessionRequest { booking_id: "w000001".into(), ..Default::default() };
     assert_eq!(refusal(buyer.open_session(session).await), "INVALID_FIELD booking_id");
 
