@@ -200,7 +200,9 @@ impl Planned {
         let reply = self.apply(preview.command).unwrap_or_else(|e| panic!("seed {}: {e}", self.seed));
         assert_eq!(reply.lots(), preview.lots, "seed {}", self.seed);
         let whole = Whole::of(reply.lots()).unwrap();
-        assert!(!is_amended || whole.order() == order, "seed {}", self.seed);
+        if is_amended {
+            assert_eq!(whole.order(), order, "seed {}", self.seed);
+        }
         self.nobody_else_suffers(&before, whole);
         *if is_amended { &mut self.tally.amended } else { &mut self.tally.remade } += 1;
     }
