@@ -226,6 +226,8 @@ features! {
         ReportedCauses,
         /// After a cancellation during an operation, its plant returns only the pieces that it has had.
         ReturnsHeldPieces,
+        /// An amendment of made work that changes its dates or limits is refused. Before, those changes were dropped.
+        MadeWorkKeepsTerms,
     }
 }
 

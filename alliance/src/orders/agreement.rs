@@ -39,6 +39,8 @@ pub struct Agreement {
     pub delivered_with: Vec<BookingId>,
     /// Its promise is for when the parts can leave, although its price includes delivery. Releases before 0.3.0 promised that.
     pub is_ex_works: bool,
+    /// Its one-off costs are not part of its maximum price, because it had no lines when one was agreed.
+    pub has_one_offs_on_top: bool,
 }
 
 /// One trip for several orders of a purchase.
@@ -79,6 +81,7 @@ impl Agreement {
             deliveries: Vec::new(),
             delivered_with: Vec::new(),
             is_ex_works: false,
+            has_one_offs_on_top: false,
         }
     }
 

@@ -55,14 +55,16 @@ fn price_fault(state: &State, whole: Whole<'_>, bill: &Bill) -> Option<String> {
     let priced = state.price_lines(id)?;
     let shown_fen =
         whole.promise().price.total_fen() + state.agreed_overtime_fen(id) + state.promised_one_offs_fen(id);
-    let maxima = [shown_fen, state.maximum_fen(whole), bill.promise.price_fen];
+    let on_top_fen = state.on_top_fen(id);
+    let maxima = [shown_fen, state.maximum_fen(whole), bill.promise.price_fen - on_top_fen];
     if maxima != [shown_fen; 3] {
         return Some(format!("has the maximum prices {maxima:?}"));
     }
 
     let posted = priced.lines.iter().map(|it| it.posted).chain(priced.credits.iter().map(|it| it.posted));
     let charged_fen = bill.charged_fen() + posted.flatten().map(|it| it.split.gross_fen).sum::<i64>();
-    (charged_fen > shown_fen).then(|| format!("is charged {charged_fen}, above its maximum of {shown_fen}"))
+    (charged_fen > shown_fen + on_top_fen)
+        .then(|| format!("is charged {charged_fen}, above its maximum of {shown_fen}"))
 }
 
 /// Recomputes the books from the records of a whole log.

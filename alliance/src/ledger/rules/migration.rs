@@ -3,7 +3,6 @@
 //! Such a bill has its supplies in the charge of their operation, and its one-off costs and premiums
 //! in entries of their own. Each line takes over the amount that was charged for it.
 
-use super::charges::promised;
 use crate::base::id::BookingId;
 use crate::ledger::*;
 use crate::orders::agreement::{Line, LineKind};
@@ -65,9 +64,10 @@ impl State {
             }
         }
         self.store_lines(id, &lines);
+        self.keep_one_offs_on_top(id);
 
         // The audit log gets a changed promise before the booking's next charge.
-        let promise = Promised { price_fen: self.maximum_fen(whole), ..promised(whole, true, true) };
+        let promise = self.promise_with_lines(whole);
         bill.is_logged &= bill.promise == promise;
         bill.promise = promise;
         self.ledger.put_bill(Arc::new(bill));

@@ -43,7 +43,25 @@ impl State {
             (line.kind.is_work() || line.kind.is_supply())
                 && self.bookings().get(&line.lot).is_some_and(|lot| lot.is_remake)
         };
-        self.price_lines(id).into_iter().flat_map(|price| &price.lines).filter(move |line| !is_remade(line))
+        let lines = self.price_lines(id).into_iter().flat_map(|price| &price.lines);
+
+        lines.filter(move |line| !is_remade(line) && !self.is_on_top(line))
+    }
+
+    fn is_on_top(&self, line: &Line) -> bool {
+        line.kind == LineKind::OneOff && self.agreement(line.lot).is_some_and(|it| it.has_one_offs_on_top)
+    }
+
+    /// The one-off costs that a buyer has agreed to pay on top of the maximum price.
+    pub(crate) fn on_top_fen(&self, id: BookingId) -> i64 {
+        let lines = self.price_lines(id).into_iter().flat_map(|price| &price.lines);
+        lines.filter(|line| self.is_on_top(line)).map(|line| line.most_fen).sum()
+    }
+
+    /// Leaves the maximum price of a booking that gets its lines at the raise as it was promised.
+    pub(crate) fn keep_one_offs_on_top(&mut self, id: BookingId) {
+        let has_one_offs_on_top = self.promised_one_offs_fen(id) > 0;
+        self.agree(Agreement { has_one_offs_on_top, ..self.agreement_or_new(id) });
     }
 
     /// The one-off costs in that price.

@@ -297,9 +297,16 @@ impl State {
         let drawings = |order: &Order| {
             order.details.as_ref().map(|details| details.drawings.clone()).unwrap_or_default()
         };
-        let old = &whole.first.order;
-        if !old.is_same_work(order) || order.quantity != whole.quantity() || drawings(old) != drawings(order)
-        {
+        let old = &whole.order();
+        let changes_work = !whole.first.order.is_same_work(order)
+            || order.quantity != whole.quantity()
+            || drawings(old) != drawings(order);
+        let changes_terms = old.due != order.due
+            || old.deadline != order.deadline
+            || old.budget_fen != order.budget_fen
+            || old.machines_max != order.machines_max;
+
+        if changes_work || changes_terms && self.has(Feature::MadeWorkKeepsTerms) {
             let message = msg!(
                 "amendment-address-only",
                 "{id} is made: only its reference, contact, delivery address and note can change until the parts leave",

@@ -14,7 +14,7 @@ encode! { struct AgreedRate { machine, setup_fen_per_hour, run_fen_per_hour } }
 encode! { struct SharedDelivery { plant, minimum_fen, due, orders } }
 encode! {
     struct Agreement { booking, objective, promised_by, deadline, rates, supplies, price_lines }
-    later { 20: deliveries, 21: delivered_with, 22: is_ex_works }
+    later { 20: deliveries, 21: delivered_with, 22: is_ex_works, 23: has_one_offs_on_top }
 }
 encode! {
     enum LineKind {

@@ -11,6 +11,7 @@ structs! {
     Agreement => pb::Agreement {
         booking: booking_id, objective, promised_by: promised_by_s, deadline: deadline_s, rates,
         supplies as or_default, price_lines: sheet, deliveries, delivered_with, is_ex_works,
+        has_one_offs_on_top,
     }
     AgreedRate => pb::AgreedRate { machine: machine_id, setup_fen_per_hour, run_fen_per_hour }
     SharedDelivery => pb::SharedDelivery { plant: plant_id, minimum_fen, due: due_s, orders }

@@ -3,14 +3,16 @@
 use crate::logs::{Log, recorded_logs};
 use millpool_alliance::command::{Event, Happening};
 use millpool_alliance::fulfilment::{DatedReport, Fulfil};
-use millpool_alliance::ledger::Account;
+use millpool_alliance::ledger::{Account, Totals};
+use millpool_alliance::lots::Whole;
 use millpool_alliance::sample::operator;
 use millpool_alliance::{Booking, BookingId, Command, Entry, Feature, Format, Promise, State, Status};
 use millpool_alliance::{internals, invariants};
 use millpool_scheduler_consensus::StateMachine as _;
 use millpool_scheduler_store::replica::Replica;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Arc;
 
 const DAY: i64 = 86_400;
 /// Each log is raised at its end, and at about this many points before.
@@ -21,13 +23,32 @@ fn apply(state: &mut State, at: i64, command: Command) -> bool {
     state.apply(state.revision() + 1, &entry).result.is_ok()
 }
 
+/// Each account's number of lines and amounts.
+fn totals(state: &State) -> Vec<Totals> {
+    state.ledger().all_totals(state.open_month()).collect()
+}
+
 fn balances(state: &State) -> BTreeMap<Account, i64> {
-    let totals = state.ledger().all_totals(state.open_month());
-    totals.map(|it| (it.account.clone(), it.closing_fen())).filter(|(_, fen)| *fen != 0).collect()
+    totals(state)
+        .into_iter()
+        .map(|it| (it.account.clone(), it.closing_fen()))
+        .filter(|(_, fen)| *fen != 0)
+        .collect()
+}
+
+/// Whether today's rules bill something at another time or on another base: supplies, or the VAT of a credit.
+fn is_billed_otherwise(old: &State) -> bool {
+    let has_supplies = |lot: &Arc<Booking>| lot.order.supplies.any() && old.price_lines(lot.id).is_none();
+    !old.has(Feature::ExactCreditVat) || old.bookings().values().any(has_supplies)
 }
 
 fn promises(state: &State) -> BTreeMap<BookingId, Promise> {
     state.bookings().values().map(|lot| (lot.id, lot.promise.clone())).collect()
+}
+
+fn maximum_prices(state: &State) -> BTreeMap<BookingId, i64> {
+    let maximum = |id: BookingId| state.maximum_fen(Whole::of(&state.lots(&id)).unwrap());
+    state.bookings().values().map(|lot| (lot.id.whole(), maximum(lot.id.whole()))).collect()
 }
 
 fn assert_sound(state: &State) {
@@ -56,11 +77,11 @@ fn next_report(lot: &Booking, now: i64) -> Option<Event> {
     Some(Event { seq: 0, at: at.max(now), machine: place.machine.clone(), what })
 }
 
-/// Makes the placed work in time order, and returns how many bookings that completes.
-fn finish_work(state: &mut State) -> usize {
+/// Makes the placed work in time order, and returns the lots for which a report was refused.
+fn finish_work(state: &mut State) -> BTreeSet<BookingId> {
     let open: Vec<BookingId> =
         state.open_bookings().filter(|it| it.status == Status::Confirmed).map(|it| it.id).collect();
-    let mut stuck = Vec::new();
+    let mut stuck = BTreeSet::new();
 
     loop {
         let lots = open.iter().filter(|id| !stuck.contains(*id)).filter_map(|id| state.bookings().get(id));
@@ -73,10 +94,10 @@ fn finish_work(state: &mut State) -> usize {
             DatedReport { event: Event { at: 0, ..event.clone() }, started_at: 0, is_confirmed: true };
         apply(state, event.at, Command::Fulfil(Fulfil::Report(report).into()));
         if state.bookings().get(&id).is_none_or(|lot| lot.steps == steps) {
-            stuck.push(id);
+            stuck.insert(id);
         }
     }
-    open.iter().filter(|id| state.bookings().get(id).is_some_and(|it| it.status == Status::Completed)).count()
+    stuck
 }
 
 fn let_time_pass(state: &mut State, days: i64) {
@@ -88,29 +109,41 @@ fn let_time_pass(state: &mut State, days: i64) {
 }
 
 fn check_raise(old: &State) {
+    let mut old = old.clone();
+    let now = old.now();
+    apply(&mut old, now, Command::Tick);
+
     let mut state = old.clone();
     assert!(apply(&mut state, old.now(), Command::RaiseFormat { to: Format::NEWEST }));
 
     assert_sound(&state);
-    assert_eq!(promises(&state), promises(old));
+    assert_eq!(promises(&state), promises(&old));
+    assert_eq!(maximum_prices(&state), maximum_prices(&old));
     if old.has(Feature::Ledger) {
-        assert_eq!(state.ledger().head(), old.ledger().head(), "nothing is posted or logged");
+        assert_eq!(totals(&state), totals(&old), "nothing is posted");
     }
     let reloaded = Replica::default().decode(&Replica(state.clone(), Format::NEWEST).encode()).unwrap();
     assert_eq!(reloaded.hash(), state.hash());
 
     let mut settled = state.clone();
     internals::settle_all(&mut settled);
-    assert_eq!(balances(&settled), balances(&state), "the next change of a booking moves no money either");
+    assert_sound(&settled);
+    if !is_billed_otherwise(&old) {
+        assert_eq!(
+            balances(&settled),
+            balances(&state),
+            "the next change of a booking moves no money either"
+        );
+    }
 
     // A rule of an earlier format would panic.
-    let finished = finish_work(&mut state);
+    let refused = finish_work(&mut state);
     assert_sound(&state);
     let_time_pass(&mut state, 60);
     assert_sound(&state);
 
     if old.has(Feature::Fulfilment) {
-        assert!(finished >= finish_work(&mut old.clone()), "work that could be finished still can");
+        assert!(refused.is_subset(&finish_work(&mut old.clone())), "work that could be reported still can");
     }
 }
 
@@ -125,9 +158,6 @@ fn failures(log: &Log) -> Vec<String> {
         let is_point = revision % every == 0 || revision == log.entries.len();
         if is_point && !state.bookings().is_empty() && invariants::violations(&state).is_empty() {
             let checked = catch_unwind(AssertUnwindSafe(|| check_raise(&state)));
-            if checked.is_err() {
-                eprintln!("@@ {}, entry {revision}", log.name);
-            }
             found.extend(checked.err().map(|_| format!("{}, entry {revision}", log.name)));
         }
     }

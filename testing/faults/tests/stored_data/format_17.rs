@@ -6,9 +6,6 @@ use serde_json::{Value, json};
 
 const RECORDED_AT_MS: i64 = 1_797_823_764_000;
 const BUYERS: [&str; 2] = ["buyer:bolt", "buyer:tern"];
-/// The one-off costs that buyers approved in a counter or booked with a plant's answer, fen.
-const ONE_OFFS: [(&str, i64); 4] =
-    [("b000007", 5000), ("b000010", 18_000), ("b000019", 5000), ("b000022", 18_000)];
 
 fn site(archive: &str) -> Site {
     let site = Site::new(RECORDED_AT_MS);
@@ -48,17 +45,14 @@ fn current(site: &Site, part: &str) -> Result<Value, String> {
     })
 }
 
-/// The recorded listing, with each agreed one-off cost in its booking's price. The release charged it on top.
+/// The recorded listing. Today an unsent delivery is due when its parts are ready, and has no planned arrival.
 fn expected() -> Value {
     let mut listing = read_listing("format-17/expected.json.gz");
-    let bookings = listing["passing"]["bookings"].as_array_mut().unwrap();
+    let parts = listing["passing"].as_object_mut().unwrap().values_mut();
 
-    for (id, one_off_fen) in ONE_OFFS {
-        let booking = bookings.iter_mut().find(|booking| booking["id"] == id).unwrap();
-        let price = &mut booking["promise"]["price"];
-        for field in ["processing_fen", "total_fen"] {
-            price[field] = (price[field].as_i64().unwrap() + one_off_fen).into();
-        }
+    for transfers in parts.filter_map(|part| part.get_mut("transfers")?.as_array_mut()) {
+        let is_unsent_delivery = |leg: &&mut Value| leg["cargo"] == "CARGO_PARTS" && leg["sent_at_s"] == 0;
+        transfers.iter_mut().filter(is_unsent_delivery).for_each(|leg| leg["due_s"] = 0.into());
     }
     listing
 }

@@ -36,7 +36,11 @@ impl State {
         let mut t = match stored {
             Some(t) if has_record || whole.first.order.is_slot() => t,
             Some(mut t) => {
+                // Planning finds these again, so they keep their ids and are not announced twice.
+                let unsent: Vec<Transfer> =
+                    t.transfers.iter().filter(|leg| is_still_planned(leg)).cloned().collect();
                 self.carry_over(&mut t);
+                t.transfers.extend(unsent);
                 t
             }
             None => self.reconstruct_traveller(whole),
@@ -199,6 +203,10 @@ impl State {
             self.record_mut(lot.id).losses.push(loss);
         }
     }
+}
+
+fn is_still_planned(leg: &Transfer) -> bool {
+    leg.sent_at == 0 && leg.is_on_route && leg.cargo != Cargo::Return
 }
 
 /// Puts the basic rules' further and returned material on the lot's account, or takes it off for good.

@@ -9,6 +9,7 @@ type Amounts = BTreeMap<(Kind, u32, Account, Account), i64>;
 
 impl State {
     pub(super) fn post_basic_payouts(&mut self, t: &mut Traveller, lot: &Booking) {
+        self.assert_replay();
         self.charge_one_offs(t, lot);
         // Without a bill, nothing changes any more.
         let Some(gap_fen) = self.price_gap_fen(lot) else { return };

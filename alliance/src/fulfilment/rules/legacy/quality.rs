@@ -5,6 +5,7 @@ use super::*;
 impl State {
     /// Starts the time for the inspection when the parts are received.
     pub(super) fn reconcile_acceptance(&self, t: &mut Traveller, lot: &Booking) {
+        self.assert_replay();
         let delivery = t.last_sent(lot.id).filter(|leg| leg.to.is_buyer() && leg.cargo == Cargo::Parts);
         let (delivered_at, tracked) = (delivery.map_or(0, |leg| leg.received_at), t.lot_mut(lot.id));
         if delivered_at == 0 {
@@ -46,6 +47,7 @@ impl State {
         pieces: u32,
         payer: Account,
     ) -> Result<(), Refusal> {
+        self.assert_replay();
         self.count_as_scrap(id, operation, pieces)?;
         if let Some(payee) = t.job_of(id, operation).map(Job::account).filter(|payee| *payee != payer) {
             let income_fen = |state: &State| state.ledger.totals(&payee, state.open_month()).total_fen;
@@ -67,11 +69,13 @@ impl State {
     }
 
     pub(super) fn accept_parts(&self, t: &mut Traveller, id: BookingId) {
+        self.assert_replay();
         self.close_inspection(t, id);
         t.log(self.now, 0, msg!("event-parts-accepted", "The parts of {id} were accepted", id));
     }
 
     pub(super) fn reject_parts(&self, t: &mut Traveller, id: BookingId, act: &Act) -> Result<(), Refusal> {
+        self.assert_replay();
         let lot = self.booking(&id)?;
         within("pieces", act.pieces.into(), 1, good_pieces(lot).into())?;
         self.add_rejection(t, lot, act)?;
@@ -87,6 +91,7 @@ impl State {
         remedy: Remedy,
         layout: &Layout,
     ) -> Result<(), Refusal> {
+        self.assert_replay();
         t.rejections[r].remedy = Some(remedy);
         let Rejection { id, job, lot, pieces, .. } = t.rejections[r];
         let lots = self.lots(&lot);

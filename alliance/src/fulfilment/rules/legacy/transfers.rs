@@ -27,6 +27,7 @@ impl State {
     }
 
     pub(super) fn reconcile_transfers(&self, t: &mut Traveller, lot: &Booking) {
+        self.assert_replay();
         let mut planned: Vec<Transfer> = t
             .transfers
             .extract_if(.., |leg| leg.lot == lot.id && leg.is_on_route && leg.sent_at == 0)
@@ -95,6 +96,7 @@ impl State {
 
     /// Takes the legs before this one as received.
     pub(super) fn imply_earlier_legs(&self, t: &mut Traveller, x: usize) {
+        self.assert_replay();
         let Transfer { lot, is_on_route, .. } = t.transfers[x];
         for leg in t.transfers[..x].iter_mut().filter(|leg| is_on_route && leg.is_on_route && leg.lot == lot)
         {
@@ -103,6 +105,7 @@ impl State {
     }
 
     pub(super) fn send(&self, t: &mut Traveller, x: usize, act: &Act) -> Result<(), Refusal> {
+        self.assert_replay();
         text("carrier", &act.carrier, 0, 100)?;
         text("tracking_number", &act.tracking_number, 0, 100)?;
         let pieces = t.transfers[x].pieces;
@@ -129,6 +132,7 @@ impl State {
     }
 
     pub(super) fn receive(&mut self, t: &mut Traveller, x: usize, pieces: u32) -> Result<(), Refusal> {
+        self.assert_replay();
         let (sent, least) = (t.transfers[x].pieces, t.transfers[x].pieces_received + 1);
         if pieces != 0 && !(least..=sent).contains(&pieces) {
             let accepted = msg!(
@@ -167,6 +171,7 @@ impl State {
 
     /// Starts a lot's route again with new material.
     pub(super) fn restart_route(&self, t: &mut Traveller, lot: BookingId) {
+        self.assert_replay();
         t.lot_mut(lot).is_restarted = true;
         for leg in t.transfers.iter_mut().filter(|leg| leg.lot == lot && leg.is_on_route && leg.sent_at != 0)
         {
@@ -177,6 +182,7 @@ impl State {
 
     /// Starts a lot again after operation `k` has scrapped all its pieces.
     pub(super) fn restart_lot(&self, t: &mut Traveller, lot: &Booking, k: u32) {
+        self.assert_replay();
         self.restart_route(t, lot.id);
         // As in the ledger, what was paid for earlier work on the lost pieces stands.
         let is_redone =

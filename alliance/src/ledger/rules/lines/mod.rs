@@ -18,6 +18,12 @@ impl State {
         lot.is_open() || self.has(Feature::DeliveryDecides) && self.ask_withholds_charges(lot.id)
     }
 
+    /// What the audit log signs: the most that all lines can charge.
+    pub(super) fn promise_with_lines(&self, whole: Whole<'_>) -> Promised {
+        let price_fen = self.maximum_fen(whole) + self.on_top_fen(whole.first.id);
+        Promised { price_fen, ..promised(whole, true, true) }
+    }
+
     pub(super) fn settle_with_lines(
         &mut self,
         whole: Whole<'_>,
@@ -30,7 +36,7 @@ impl State {
         whole.lots.iter().for_each(|lot| self.rate_lot(lot, bill, agreement.as_ref()));
         self.replace_lines(whole, bill, self.derive_lines(whole, bill));
 
-        let promise = Promised { price_fen: self.maximum_fen(whole), ..promised(whole, true, true) };
+        let promise = self.promise_with_lines(whole);
         self.sign_promise(whole, bill, &promise);
 
         let most_fen = (self.work_due_fen(whole, bill) - bill.cancellation_fen).max(0);

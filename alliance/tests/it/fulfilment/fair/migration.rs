@@ -93,7 +93,7 @@ fn supplies_that_a_disagreement_withholds_are_charged_when_it_ends() {
         if is_raised {
             shop.raise();
         }
-        shop.count("a", Action::CorrectCount, leg, 18).unwrap();
+        shop.step("a", Action::Concede, leg, None).unwrap();
         shop.answer("c", TodoKind::Send, Action::Send);
         shop.fen(["bo", "c"])
     });
@@ -178,10 +178,10 @@ fn a_return_of_more_than_the_plant_has_had_is_corrected() {
     shop.act("c", Action::Receive, shop.leg(Cargo::Material), |act| act.pieces = 12).unwrap();
     shop.report("c", started(&shop.id, 0)).unwrap();
     shop.cancel("op").unwrap();
-    assert_eq!(shop.legs(), ["bo c 12", "c bo 20"]);
+    assert_eq!(shop.legs(), ["bo C 12", "C bo 20"]);
 
     shop.raise();
-    assert_eq!(shop.legs(), ["bo c 12", "c bo 12"]);
+    assert_eq!(shop.legs(), ["bo C 12", "C bo 12"]);
 }
 
 #[test]
