@@ -5,6 +5,7 @@ use super::outcomes::OutcomeView;
 use crate::api::booked_times::{clear_steps, hidden_steps};
 use crate::api::shop_floor::{assigned_steps, order_for_plant};
 use crate::wire::{Mapped, booking as wire, narrow};
+use millpool_alliance::agreement::{Line, LineKind};
 use millpool_alliance::fulfilment::{
     Cargo, HeldReport, Job, JobStage, Party, Processor, Rejection, Stop, Subject, TimelineEvent, Todo,
     TodoKind, Transfer, Traveller,
@@ -57,14 +58,34 @@ pub(super) fn fulfilment(state: &State, caller: &Caller, id: BookingId) -> Optio
         status: wire::status(whole.status()).into(),
         promised_by_s: state.promised_by(whole),
         stage: state.order_stage(id).map_or(0, |stage| stage.wire()),
-        price_fen: if is_plant { 0 } else { state.maximum_fen(whole) },
+        price_fen: if is_plant { 0 } else { agreed_fen(state, whole) },
         price_lines: wire::price_lines(
-            state.promised_lines(id).filter(|_| !is_plant && state.viewer().sees_money()),
+            agreed_lines(state, id).filter(|_| !is_plant && state.viewer().sees_money()),
             |line| line.most_fen,
         ),
         allows_fixed_price: true,
         ..shown
     })
+}
+
+/// The lines of the maximum price, and the one-off costs that an earlier release put on top of it.
+fn agreed_lines(state: &State, id: BookingId) -> impl Iterator<Item = &Line> {
+    let all = state.price_lines(id).into_iter().flat_map(|priced| &priced.lines);
+    let one_offs = all.filter(|line| line.kind == LineKind::OneOff);
+
+    state.promised_lines(id).filter(|line| line.kind != LineKind::OneOff).chain(one_offs)
+}
+
+/// Their sum. A bill that was final before format 21 can have no lines, and then its jobs have the one-off costs.
+fn agreed_fen(state: &State, whole: Whole<'_>) -> i64 {
+    let id = whole.first.id;
+    if state.price_lines(id).is_some() {
+        return agreed_lines(state, id).map(|line| line.most_fen).sum();
+    }
+
+    let jobs = state.traveller(id).into_iter().flat_map(|t| &t.jobs);
+    let one_offs = jobs.map(|job| if job.is_current() { job.one_off_fen } else { job.one_off_charged_fen });
+    state.maximum_fen(whole) + one_offs.sum::<i64>()
 }
 
 /// The finished parts of a booking's purchase. A plant sees only the orders whose buyer it knows.
