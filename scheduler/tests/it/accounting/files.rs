@@ -86,6 +86,8 @@ async fn hledger_balances_the_journal_to_the_same_totals() {
         let statement = books.json(OPERATOR, &format!("statement {flag}")).await;
         expected.insert(name.to_owned(), sign * statement["closing_fen"].as_i64().unwrap());
     }
+    // hledger leaves out an account without a balance.
+    assert_eq!(expected.remove("liabilities:transport"), Some(0));
     assert_eq!(hledger("tag:month=2027-01"), expected);
     assert!(hledger("tag:month=1999").is_empty(), "the reference is not read as a tag");
 }

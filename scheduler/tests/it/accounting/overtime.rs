@@ -37,7 +37,7 @@ async fn overtime_is_offered_quoted_staffed_and_paid() {
     assert_eq!(books.json(MEMBER, "overtime").await["overtime"][0]["is_firm"], true);
     books.ok(BUYER, "cancel b000003 --reason late").await;
     assert_eq!(books.json(MEMBER, "overtime").await["overtime"][0]["is_idle"], true);
-    shows(&books.ok(BUYER, "statement --month 2027-01").await, &["180.00", "加班费"]);
+    shows(&books.ok(BUYER, "statement --month 2027-01").await, &["180.00", "Overtime premium"]);
     // Without 13 % of VAT and the fee of 3 %.
-    shows(&books.ok(MEMBER, "statement --month 2027-01").await, &["154.52", "加班费"]);
+    shows(&books.ok(MEMBER, "statement --month 2027-01").await, &["154.52", "Overtime premium"]);
 }

@@ -109,11 +109,7 @@ fn a_killed_coordinator_opens_and_holds_the_pending_report_once() {
     site.start(site.scheduler(&words("--silent-after-s 86400")));
     assert_whole(&site);
     site.start_agent();
-    // The work was too short for its planned hour, so the plant must confirm the report.
-    let held = || Ok(site.ask_as("member:forge", "track b000025")?["fulfilment"]["held_reports"].take());
-    site.wait_until_none(|| held().map_or_else(Some, |now| difference(&json!([{}]), &now)));
-    let report = held().unwrap()[0]["id"].to_string().replace('"', "");
-    site.run_as("member:forge", &format!("act confirm-report b000025 {report}")).unwrap();
+    site.confirm_report("member:forge", "b000025");
     // 337 s at 120.00 an hour, of which 13/113 is VAT.
     let charged = json!({ "lines": [{ "amount_fen": 1124, "tax_fen": 129 }] });
     assert_eq!(difference(&charged, &site.ask(&["charges", "b000025"]).unwrap()), None);

@@ -180,6 +180,16 @@ impl Site {
         self.listing().map_or_else(Some, |listing| difference(&recorded, &listing))
     }
 
+    /// Waits for the agent's report, which is held because the work was too short, and confirms it.
+    fn confirm_report(&self, member: &str, booking: &str) {
+        let held =
+            || Ok(self.ask_as(member, &format!("track {booking}"))?["fulfilment"]["held_reports"].take());
+        self.wait_until_none(|| held().map_or_else(Some, |now| difference(&json!([{}]), &now)));
+
+        let report = held().unwrap()[0]["id"].to_string().replace('"', "");
+        self.run_as(member, &format!("act confirm-report {booking} {report}")).unwrap();
+    }
+
     fn wait_until_none(&self, problem: impl Fn() -> Option<String>) {
         let began = Instant::now();
         while let Some(problem) = problem() {
@@ -224,6 +234,7 @@ fn a_killed_coordinator_keeps_its_log_tail_and_its_agent_delivers_the_pending_re
     assert_eq!(site.listing().unwrap()[3][0]["done"], json!([]), "the report is still in the agent's outbox");
 
     site.start_agent();
+    site.confirm_report("member:works", "b000001");
     site.wait_until_none(|| site.difference_from("format-15/killed.json.gz"));
 }
 
