@@ -255,7 +255,7 @@ async fn a_rush_order_moves_a_chain_of_other_work_within_its_promises() {
         shop.buyer.book(with_op(shop.lot(40, day + 2), |op| op.pause = PauseRule::Never.into())).await;
     }
     let before = shop.list().await;
-    let urgent = v1::Order { deadline_s: shop.day + DAY, ..shop.lot(20, 1) };
+    let urgent = v1::Order { reference: "PO-2".into(), deadline_s: shop.day + DAY, ..shop.lot(20, 1) };
     let quoted = shop.quote(urgent.clone()).await.unwrap();
     assert_eq!((codes(&quoted.notes), shop.list().await), (vec!["MOVED_OTHER_WORK"], before.clone()));
     let booked = shop.buyer.book(urgent).await;

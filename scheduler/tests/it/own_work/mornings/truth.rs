@@ -95,7 +95,7 @@ impl Truth<'_> {
         }
 
         if view.completes_at_s < ready_s.max(now_s) {
-            faults.push(format!("it cannot be complete before {ready_s}, but is at {}", view.completes_at_s));
+            faults.push(format!("it cannot be complete before {ready_s}, but is {view:?}"));
         }
         faults
     }
