@@ -110,7 +110,7 @@ fn a_killed_coordinator_opens_and_holds_the_pending_report_once() {
     assert_whole(&site);
     site.start_agent();
     site.confirm_report("member:forge", "b000025");
-    // 337 s at 120.00 an hour, of which 13/113 is VAT.
-    let charged = json!({ "lines": [{ "amount_fen": 1124, "tax_fen": 129 }] });
+    // The minimum, a fifth of the planned hour at 120.00, of which 13/113 is VAT.
+    let charged = json!({ "lines": [{ "amount_fen": 2400, "tax_fen": 276 }] });
     assert_eq!(difference(&charged, &site.ask(&["charges", "b000025"]).unwrap()), None);
 }
