@@ -349,8 +349,8 @@ async fn concurrent_quotes_match_their_revisions() {
     for answer in answers {
         let (view, quoted) = answer.map_err(|failure| failure.to_string()).expect("an answer");
         let state = &view.state.0;
-        let anew = quote::offers(state, &Pool::build(state, state.now()), &hour, now);
-        assert_eq!(starts(quoted), starts(anew), "at revision {}", view.revision);
+        let rebuilt = quote::offers(state, &Pool::build(state, state.now()), &hour, now);
+        assert_eq!(starts(quoted), starts(rebuilt), "at revision {}", view.revision);
         revisions.insert(view.revision);
     }
     assert!(revisions.len() > 1, "the state has changed meanwhile");
