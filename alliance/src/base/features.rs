@@ -228,6 +228,8 @@ features! {
         ReturnsHeldPieces,
         /// An amendment of made work that changes its dates or limits is refused. Before, those changes were dropped.
         MadeWorkKeepsTerms,
+        /// A member is paid for its trip to the operation that loses a whole lot.
+        LostLotsPayTrips,
     }
 }
 

@@ -138,6 +138,8 @@ pub struct Traveller {
     pub todos: Vec<Todo>,
     /// When something times out next; 0 for never.
     pub next_timeout: i64,
+    /// When the raise to format 21 derived it, for a booking that had none; otherwise 0.
+    pub derived_at: i64,
 }
 
 impl TimelineEvent {
@@ -169,6 +171,7 @@ impl Traveller {
             forfeits_late_credit: false,
             todos: Vec::new(),
             next_timeout: 0,
+            derived_at: 0,
         }
     }
 

@@ -95,6 +95,13 @@ pub struct Work {
     pub scrap_credit: Option<Posted>,
 }
 
+/// The trip to an operation that has not finished.
+pub(crate) struct UnchargedTrip {
+    pub(crate) operation: u32,
+    /// Its price, with VAT.
+    pub(crate) fen: i64,
+}
+
 /// One lot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LotBill {

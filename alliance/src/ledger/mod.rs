@@ -36,6 +36,7 @@ pub(crate) use rules::check;
 pub use terms::{Split, share};
 
 pub(crate) use accounting::{AccountingTables, Stored as StoredAccounting};
+pub(crate) use bill::UnchargedTrip;
 pub(crate) use books::Stored;
 pub use changes::Actor;
 

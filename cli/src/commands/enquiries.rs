@@ -384,9 +384,6 @@ async fn book(args: &BookAnswerArgs, client: &Client, context: &mut Context<'_>)
     let machines = machine_names::for_table(context).await;
     context.output.answer("BookResponse", &booked, |output| {
         booking::print(booked.booking.as_ref(), &machines, output)?;
-        if one_off_fen > 0 && booked.booking.as_ref().is_some_and(|it| it.price_lines.is_empty()) {
-            output.line(format!("\nThe one-off cost of {} comes on top.", display::money(one_off_fen)))?;
-        }
         quote::notes(&booked.notes, output)
     })
 }

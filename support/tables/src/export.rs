@@ -38,15 +38,9 @@ fn count(number: u32) -> Value {
     if number == 0 { blank() } else { number.into() }
 }
 
-/// The pieces that a step has made, and what is assumed of them. An older coordinator sends only
-/// these.
+/// The pieces that a step has made, and what is assumed of them.
 fn pieces_of(step: &OwnStepView) -> OwnPieces {
-    step.pieces.unwrap_or(OwnPieces {
-        done: step.pieces_done,
-        done_known: step.pieces_done.saturating_sub(step.pieces_assumed),
-        is_assumed: step.is_assumed || step.pieces_assumed > 0,
-        ..OwnPieces::default()
-    })
+    step.pieces.unwrap_or_default()
 }
 
 /// The pieces that only the plan has made.

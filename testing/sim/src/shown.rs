@@ -47,7 +47,7 @@ pub fn without_read_facts(
         return Err(format!("its price was {:?}, not {:?}", planned.price_lines, read.price_lines));
     }
 
-    let mut rest = v1::Booking { late_s: 0, price_lines: Vec::new(), ..read.clone() };
+    let mut rest = v1::Booking { late_s: 0, price_lines: Vec::new(), is_ex_works: false, ..read.clone() };
     rest.assignments.iter_mut().for_each(|step| step.count_source = 0);
     Ok(rest)
 }

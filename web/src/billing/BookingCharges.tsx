@@ -5,7 +5,6 @@ import { type Booking, OrderStage } from '../gen/millpool/v1/booking_pb';
 import { useT } from '../i18n';
 import { useFormat } from '../lib/format';
 import { isOpen } from '../orders/status';
-import { promisesArrival } from '../orders/supplies';
 import { type Fact, Facts } from '../ui/Facts';
 import { Fold } from '../ui/Fold';
 import { Loaded } from '../ui/Loaded';
@@ -47,7 +46,7 @@ export function BookingCharges({ booking, lastEvent }: Props): ReactNode {
   const shown = showsAll ? all : standingLines(all);
   useEffect(() => void refetch(), [refetch, booking.revision, lastEvent]);
   const [title, promised] = [t('Charges', '实际费用'), format.money(booking.promise?.price?.totalFen ?? 0)];
-  const pending = promisesArrival(booking)
+  const pending = booking.order?.supplies?.delivery
     ? t('The parts are charged when they are sent.', '零件发货后计费。')
     : t('Each operation is charged when it is finished.', '每道工序完工后计费。');
   const none =

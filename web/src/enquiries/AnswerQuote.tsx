@@ -26,11 +26,7 @@ interface Offer {
 }
 
 const oneOffOf = (order: Order): number => Number(order.options?.answer?.oneOffFen ?? 0);
-
-/** A price without lines leaves the one-off cost out. */
-function totalOf({ order, option: { price } }: Offer): number {
-  return Number(price?.totalFen) + (price?.oneOffFen ? 0 : oneOffOf(order));
-}
+const totalOf = ({ option }: Offer): number => Number(option.price?.totalFen);
 
 function OfferFacts(offer: Offer): ReactNode {
   const [t, format, { order, option }] = [useT(), useFormat(), offer];

@@ -68,9 +68,9 @@ function Notices({ booking }: { booking: Booking }): ReactNode {
   );
 }
 
-/** Only a booking without price lines has one-off costs on top of its promise. */
-function oneOffOf({ priceFen }: Fulfilment, { promise, priceLines }: Booking): bigint {
-  return priceLines.length > 0 ? 0n : priceFen - (promise?.price?.totalFen ?? 0n);
+/** Some bookings from before release 0.5.0 have one-off costs on top of their promise. */
+function oneOffOf({ priceFen }: Fulfilment, { promise }: Booking): bigint {
+  return priceFen - (promise?.price?.totalFen ?? 0n);
 }
 
 function Summary({ booking, fulfilment }: { booking: Booking; fulfilment?: Fulfilment }): ReactNode {

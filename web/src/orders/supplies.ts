@@ -20,9 +20,9 @@ export function scopeOf(order: Order, t: Translate): { included: string[]; exclu
   return { included, excluded };
 }
 
-/** Whether a booking's promise is for the arrival of its parts. Bookings without price lines are older than that rule. */
-export function promisesArrival({ order, priceLines }: Pick<Booking, 'order' | 'priceLines'>): boolean {
-  return Boolean(order?.supplies?.delivery) && priceLines.length > 0;
+/** Whether a booking's promise is for the arrival of its parts. */
+export function promisesArrival({ order, isExWorks }: Pick<Booking, 'order' | 'isExWorks'>): boolean {
+  return Boolean(order?.supplies?.delivery) && !isExWorks;
 }
 
 export function promiseName(isArrival: boolean | undefined, t: Translate): string {

@@ -119,6 +119,11 @@ impl State {
             return Some(Doubt::LeftBehind { pieces });
         }
 
+        // An agent's outbox can hold a finish from before the upgrade, when no rule limited its duration.
+        if at < t.derived_at && matches!(event.what, Happening::Finished { by_hand: false, .. }) {
+            return None;
+        }
+
         let could_begin = match earlier.last().map(|step| &step.progress) {
             Some(Progress::Finished { finished_at, .. }) if *finished_at <= at => *finished_at,
             _ => received_at.unwrap_or(LATEST).min(ready_at).max(lot.created_at),
@@ -272,6 +277,7 @@ impl State {
     fn apply_report(&mut self, t: &mut Traveller, event: &Event, source: CountSource) -> Result<(), Refusal> {
         let plant = self.station(&event.machine)?.machine.plant.clone();
         let was = event.what.booking().and_then(|id| self.bookings().get(&id)).cloned();
+        let open_trips = milestone(event).map(|(id, _)| self.uncharged_trips(id)).unwrap_or_default();
         self.apply_event(&plant, event, source)?;
 
         if let Happening::Progress { booking, operation, expected_end, left, .. } = event.what
@@ -315,7 +321,9 @@ impl State {
         }
 
         match self.regime(id) {
-            Regime::Current | Regime::FairOnly => self.track_fair_report(t, &was, k, &event.what)?,
+            Regime::Current | Regime::FairOnly => {
+                self.track_fair_report(t, &was, k, &event.what, &open_trips)?;
+            }
             Regime::LinesOnly | Regime::Basic => self.track_basic_report(t, &was, &lot, k, lost),
         }
         Ok(())

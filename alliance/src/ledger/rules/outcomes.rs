@@ -53,6 +53,17 @@ impl State {
         .unwrap_or_default()
     }
 
+    /// A lot's trips that are priced but not charged, because their operations have not finished.
+    pub(crate) fn uncharged_trips(&self, lot: BookingId) -> Vec<UnchargedTrip> {
+        let works = self.lot_bill(lot).into_iter().flat_map(|billed| &billed.works);
+
+        (0..)
+            .zip(works)
+            .filter(|(_, work)| work.trip.full_fen.is_none() && work.trip.quoted_fen > 0)
+            .map(|(operation, work)| UnchargedTrip { operation, fen: work.trip.quoted_fen })
+            .collect()
+    }
+
     /// What the scrap rules cost an operation's member for some of the pieces that were lost after it: its pay if it worked on them,
     /// and their share of its credit for the earlier work.
     pub(crate) fn loss_value_fen(&self, lot: &Booking, k: u32, pieces: i64, is_worked: bool) -> i64 {

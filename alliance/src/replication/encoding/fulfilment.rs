@@ -102,7 +102,7 @@ encode! {
     struct Traveller {
         booking, buyer, reference, part, subjects_given, events_given, lots, jobs, transfers, rejections, held,
         revisions, readers, timeline, forfeits_late_credit, todos, next_timeout,
-    }
+    } later { 1: derived_at }
 }
 
 // Held reports.

@@ -44,8 +44,7 @@ fn booked(mut shop: Shop, lead_days: u32) -> Shop {
 }
 
 fn in_format_19() -> Shop {
-    let shop = Shop::in_format(Format::V19, Default::default());
-    shop
+    Shop::in_format(Format::V19, Default::default())
 }
 
 fn say(shop: &mut Shop, name: &str) -> Result<(), Refusal> {

@@ -17,12 +17,6 @@ fn totals(alliance: &Alliance) -> [i64; 4] {
     [bo(), of("ya"), Account::Transport, of("bao")].map(|account| total(alliance, &account))
 }
 
-/// The totals, with the trips on the side of the first member.
-fn with_trips(alliance: &Alliance) -> [i64; 3] {
-    let [buyer, first, trips, second] = totals(alliance);
-    [buyer, first + trips, second]
-}
-
 fn lose(booking: BookingId, pieces_scrapped: u32) -> Happening {
     Happening::Scrapped { booking, operation: 1, pieces_scrapped, reason: "crash".into() }
 }
@@ -71,11 +65,11 @@ fn work_on_a_lot_that_another_member_loses_is_paid_both_times() {
             vec![done(id, 1, 60, (10, 0)), lose(id, 10)],
         ];
         reports[way].iter().for_each(|what| at(&mut alliance, TEN + HOUR, "m2", what.clone()));
-        assert_eq!(with_trips(&alliance), [0, 39_000, -39_000]);
+        assert_eq!(totals(&alliance), [0, 39_000, 0, -39_000], "way {way}");
         let again = vec![move_to("b000001", 0, "m1", EIGHT + DAY), move_to("b000001", 1, "m2", TEN + DAY)];
         alliance.plan(PlanKind::Repair, again).expect("free");
         (0..2).for_each(|k| make(&mut alliance, id, k, 60, (10, 0)));
-        assert_eq!(with_trips(&alliance), [75_000, 78_000, -3000]);
+        assert_eq!(totals(&alliance), [75_000, 78_000, 0, -3000], "way {way}");
     }
 }
 

@@ -262,8 +262,19 @@ pub fn whole_by(state: &State, all: Whole<'_>, now: i64) -> v1::Booking {
     let order = &all.first.order;
     let purchase_number = Some(state.purchase_number(all.first)).filter(|it| *it != order.reference.trim());
     let purchase_number = purchase_number.unwrap_or_default().to_owned();
+    // A bill that was final without price lines is older than promises of arrival.
+    let promises_arrival = !price_lines.is_empty() && state.promises_arrival(order, Some(all.first.id));
 
-    v1::Booking { at_risk, late_s, stage, assignments, price_lines, purchase_number, ..whole(state, all) }
+    v1::Booking {
+        at_risk,
+        late_s,
+        stage,
+        assignments,
+        price_lines,
+        purchase_number,
+        is_ex_works: is_stored && order.supplies.delivery && !promises_arrival,
+        ..whole(state, all)
+    }
 }
 
 /// The plant that a machine stands in.
@@ -293,6 +304,7 @@ pub fn booking(state: &State, b: &Booking) -> v1::Booking {
         stage: 0,
         late_s: 0,
         price_lines: Vec::new(),
+        is_ex_works: false,
     }
 }
 

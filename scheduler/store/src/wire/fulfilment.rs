@@ -65,7 +65,7 @@ structs! {
     }
     Traveller => pb::Traveller {
         booking, buyer, reference, part, subjects_given, events_given, lots, jobs, transfers, rejections, held,
-        revisions, readers, timeline, forfeits_late_credit, todos, next_timeout,
+        revisions, readers, timeline, forfeits_late_credit, todos, next_timeout, derived_at,
     }
     Act => pb::Act {
         booking, action, subject, text, files, pieces, amount_fen, times, promised_by, drawing_revision, job,

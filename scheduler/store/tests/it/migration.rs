@@ -10,6 +10,7 @@ use millpool_alliance::{Booking, BookingId, Command, Entry, Feature, Format, Pro
 use millpool_alliance::{internals, invariants};
 use millpool_scheduler_consensus::StateMachine as _;
 use millpool_scheduler_store::replica::Replica;
+use millpool_scheduler_store::wire::booking::whole_by;
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
@@ -49,6 +50,12 @@ fn promises(state: &State) -> BTreeMap<BookingId, Promise> {
 fn maximum_prices(state: &State) -> BTreeMap<BookingId, i64> {
     let maximum = |id: BookingId| state.maximum_fen(Whole::of(&state.lots(&id)).unwrap());
     state.bookings().values().map(|lot| (lot.id.whole(), maximum(lot.id.whole()))).collect()
+}
+
+/// The bookings with delivery whose buyers are shown a promise for when the parts can leave.
+fn shown_ex_works(state: &State) -> BTreeSet<BookingId> {
+    let is_ex_works = |id: &BookingId| whole_by(state, Whole::of(&state.lots(id)).unwrap(), 0).is_ex_works;
+    state.bookings().values().map(|lot| lot.id.whole()).filter(is_ex_works).collect()
 }
 
 fn assert_sound(state: &State) {
@@ -119,6 +126,7 @@ fn check_raise(old: &State) {
     assert_sound(&state);
     assert_eq!(promises(&state), promises(&old));
     assert_eq!(maximum_prices(&state), maximum_prices(&old));
+    assert_eq!(shown_ex_works(&state), shown_ex_works(&old));
     if old.has(Feature::Ledger) {
         assert_eq!(totals(&state), totals(&old), "nothing is posted");
     }

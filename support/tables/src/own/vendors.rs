@@ -154,7 +154,14 @@ fn says_unsent(record: &Record, line: &Line) -> bool {
 /// Whether an open row would look different if its parts had left.
 fn implies_unsent(record: &Record, line: &Line) -> bool {
     let has_telling_status = status_texts(record, line).any(|text| !statuses::is_not_back(text));
-    record.has_column(F::Sent) || (line.detail.shows_sent_parts && has_telling_status)
+    let shows_sent_parts = line.detail.shows_sent_parts || was_unsent(line);
+    record.has_column(F::Sent) || (shows_sent_parts && has_telling_status)
+}
+
+/// Whether the last export showed the order's parts as unsent. Today's may have no parts at any vendor to tell by.
+fn was_unsent(line: &Line) -> bool {
+    let steps = line.known.into_iter().flat_map(|order| &order.steps);
+    steps.filter_map(|step| step.progress.as_ref()?.outside).any(|outside| outside.is_unsent)
 }
 
 /// A date without a time stands for its whole day.

@@ -113,6 +113,18 @@ fn parts_are_unsent_only_where_the_export_shows_it() {
 }
 
 #[test]
+fn parts_stay_unsent_on_a_day_when_no_vendor_has_any() {
+    let file = |other: &str| {
+        let rows = format!("A@10,L,2,,,done\nA@20,,,V,2,open\nB@10,L,2,,,done\nB@20,,,V,2,{other}");
+        with_vendors("工序状态", &rows)
+    };
+
+    let (yesterday, answers) = imported(&file("已发出"));
+    let today = change(review(&file("done"), &yesterday, &answers));
+    assert!(outside(&yesterday).is_unsent && outside(&today).is_unsent);
+}
+
+#[test]
 fn parts_can_be_partly_back() {
     for (vendor, status, pieces_back) in [
         ("60,started,", Sent, 60),

@@ -1,7 +1,7 @@
 //! Data of release 20c6791: people, the catalogue, calendars, drawings, the ledger and the audit log.
 
 use super::{Site, difference, gunzip, output, words};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 const RECORDED_AT_MS: i64 = 1_798_522_200_000;
 
@@ -65,10 +65,9 @@ fn a_killed_coordinator_opens_and_charges_the_pending_report_once() {
     site.start(site.scheduler(&[]));
     assert_whole(&site);
     site.start_agent();
-    site.confirm_report("member:forge", "b000005");
-    // At most the planned hour at 180.00, of which 13/113 is VAT.
-    let lines = site.ask(&["charges", "b000005"]).unwrap()["lines"].take();
-    assert_eq!(lines.as_array().unwrap().len(), 1);
-    let [fen, tax_fen] = ["amount_fen", "tax_fen"].map(|field| lines[0][field].as_i64().unwrap());
-    assert!((1..=18_000).contains(&fen) && (tax_fen * 113 - fen * 13).abs() < 113, "{lines}");
+    // One planned hour at 180.00, of which 13/113 is VAT.
+    let charged = json!({ "lines": [{ "amount_fen": 18_000, "tax_fen": 2071 }] });
+    site.wait_until_none(|| {
+        site.ask(&["charges", "b000005"]).map_or_else(Some, |now| difference(&charged, &now))
+    });
 }

@@ -234,7 +234,6 @@ fn a_killed_coordinator_keeps_its_log_tail_and_its_agent_delivers_the_pending_re
     assert_eq!(site.listing().unwrap()[3][0]["done"], json!([]), "the report is still in the agent's outbox");
 
     site.start_agent();
-    site.confirm_report("member:works", "b000001");
     site.wait_until_none(|| site.difference_from("format-15/killed.json.gz"));
 }
 

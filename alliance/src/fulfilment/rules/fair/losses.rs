@@ -73,6 +73,7 @@ impl State {
         }
         self.post_undelivered(lot.id);
         let spent_fen = self.spent_on_lot_fen(lot);
+        let open_trips = self.uncharged_trips(lot.id);
         let reason = DisturbanceCause::PiecesLost.message().to_string();
         let what = Happening::Scrapped { booking: lot.id, operation: k, pieces_scrapped: pieces, reason };
         let plant = self.station(&machine)?.machine.plant.clone();
@@ -91,6 +92,7 @@ impl State {
                 self.post_caused(lot, &paid, pieces.into());
             }
         }
+        self.pay_lost_trips(t, lot, k, &open_trips);
         self.start_again(t, lot, payer);
         t.log(
             self.now,

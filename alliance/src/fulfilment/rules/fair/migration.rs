@@ -78,6 +78,7 @@ impl State {
     /// The traveller of a booking that had none. Its plants have their work already, so none is asked to review it.
     fn reconstruct_traveller(&mut self, whole: Whole<'_>) -> Traveller {
         let mut t = Traveller::new(whole.first.id, whole.first.buyer.clone());
+        t.derived_at = self.now;
         self.fulfilment.put(Arc::new(t.clone()));
         self.copy_order_details(&mut t, &whole.first.order);
 

@@ -3,8 +3,8 @@
 
 use super::*;
 use crate::base::id::MemberId;
-use crate::ledger::Kind;
 use crate::ledger::detail::ChargeKind;
+use crate::ledger::{Kind, UnchargedTrip};
 use std::collections::BTreeMap;
 
 /// Amounts by operation, cause and account. Each has the figure that explains it: pieces, seconds or basis points.
@@ -192,6 +192,23 @@ impl State {
             );
         }
         due.0.retain(|_, (fen, _)| *fen != 0);
+    }
+
+    /// Pays the carriers of a lot that operation `k` has lost, for the trips that only its write-off has charged.
+    pub(super) fn pay_lost_trips(&mut self, t: &Traveller, was: &Booking, k: u32, trips: &[UnchargedTrip]) {
+        let reached = last_started(was).map_or(k, |last| last.max(k));
+
+        for trip in trips.iter().filter(|trip| trip.operation <= reached) {
+            let legs = t.route(was.id).filter(|leg| leg.leads_to(trip.operation));
+            let carrier = legs.max_by_key(|leg| leg.sent_at).map(Transfer::arranger);
+            let Some(account @ Account::Member(_)) = carrier else { continue };
+
+            if self.has(Feature::LostLotsPayTrips) {
+                let (operation, fen) = (trip.operation, was.net_of_vat_fen(trip.fen));
+                let paid = CausedPayment { lot: was.id, operation, cause: PaymentCause::Trip, account, fen };
+                self.post_caused(was, &paid, 1);
+            }
+        }
     }
 
     /// The scrap rules charge the member of the last operation. If another party is at fault, that party refunds it.

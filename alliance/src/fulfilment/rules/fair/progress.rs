@@ -1,15 +1,17 @@
 //! What a start, a finish or a loss of all pieces shows about the pieces before it.
 
 use super::*;
+use crate::ledger::UnchargedTrip;
 
 impl State {
-    /// Follows a report that has changed a lot from `was`.
+    /// Follows a report that has changed a lot from `was`, when `open_trips` were not charged yet.
     pub(in crate::fulfilment) fn track_fair_report(
         &mut self,
         t: &mut Traveller,
         was: &Booking,
         k: u32,
         what: &Happening,
+        open_trips: &[UnchargedTrip],
     ) -> Result<(), Refusal> {
         let lot = self.booking(&was.id)?.clone();
         let step = &lot.steps[k as usize];
@@ -18,6 +20,7 @@ impl State {
                 && matches!(what, Happening::Scrapped { pieces_scrapped, .. } | Happening::Finished { pieces_scrapped, .. } if i64::from(*pieces_scrapped) >= was.pieces_at(k))
             {
                 let party = t.job_of(lot.id, k).map_or(Account::Fee, Job::account);
+                self.pay_lost_trips(t, was, k, open_trips);
                 self.start_again(t, was, party);
             }
             self.plan_transfers(t, &lot, stage_of(&lot));
