@@ -140,7 +140,8 @@ impl State {
         let new = Agreement { objective, deadline: lot.order.deadline, ..self.agreement_or_new(id) };
 
         let agreement = self.agreement(id).cloned().unwrap_or(new);
-        let is_ex_works = lot.order.supplies.delivery && !self.promises_arrival(&lot.order, Some(id));
+        // Promises of arrival came with price lines.
+        let is_ex_works = lot.order.supplies.delivery;
         self.agree(self.with_outcome(Agreement { is_ex_works, ..agreement }));
     }
 

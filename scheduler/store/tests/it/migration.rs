@@ -52,6 +52,12 @@ fn maximum_prices(state: &State) -> BTreeMap<BookingId, i64> {
     state.bookings().values().map(|lot| (lot.id.whole(), maximum(lot.id.whole()))).collect()
 }
 
+/// The bookings with delivery that were made before promises of arrival, which came with price lines.
+fn promised_ex_works(old: &State) -> BTreeSet<BookingId> {
+    let delivered = old.bookings().values().filter(|lot| lot.order.supplies.delivery);
+    delivered.map(|lot| lot.id.whole()).filter(|id| old.price_lines(*id).is_none()).collect()
+}
+
 /// The bookings with delivery whose buyers are shown a promise for when the parts can leave.
 fn shown_ex_works(state: &State) -> BTreeSet<BookingId> {
     let is_ex_works = |id: &BookingId| whole_by(state, Whole::of(&state.lots(id)).unwrap(), 0).is_ex_works;
@@ -126,7 +132,7 @@ fn check_raise(old: &State) {
     assert_sound(&state);
     assert_eq!(promises(&state), promises(&old));
     assert_eq!(maximum_prices(&state), maximum_prices(&old));
-    assert_eq!(shown_ex_works(&state), shown_ex_works(&old));
+    assert_eq!(shown_ex_works(&state), promised_ex_works(&old));
     if old.has(Feature::Ledger) {
         assert_eq!(totals(&state), totals(&old), "nothing is posted");
     }

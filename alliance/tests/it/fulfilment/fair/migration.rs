@@ -152,15 +152,15 @@ fn a_booking_without_a_traveller_goes_on_from_where_it_is() {
 
 #[test]
 fn only_a_short_finish_from_before_the_raise_needs_no_confirmation() {
-    for (took_s, held) in [(9, 0), (30, 1)] {
+    for (took_s, held) in [(70, 0), (90, 1)] {
         let mut shop = Shop::earlier(None);
         shop.book(shaft(1), &[("c", SOON)]);
         shop.until(SOON);
         assert_eq!(shop.alliance.happens("c", started(&shop.id, 0)), None);
-        shop.until(SOON + 20);
+        shop.until(SOON + 80);
         shop.raise();
 
-        shop.until(SOON + 40);
+        shop.until(SOON + 100);
         assert_eq!(shop.alliance.happened("c", SOON + took_s, made(shop.id, 0, 20, 0)), None);
         assert_eq!(shop.t().held.len(), held, "after {took_s} s");
     }
