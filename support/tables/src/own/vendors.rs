@@ -7,8 +7,8 @@ use super::statuses::{self, State};
 use crate::cell::Record;
 use crate::columns::Field as F;
 use millpool_messages::msg;
-use millpool_proto::v1::OwnOutsideProgress;
 use millpool_proto::v1::OwnOutsideStatus::{Open, Returned, Sent};
+use millpool_proto::v1::{OwnOutsideProgress, OwnStepStatus};
 
 pub(super) const DATES: [F; 3] = [F::Sent, F::ExpectedBack, F::Returned];
 const DAY_S: i64 = 86_400;
@@ -131,7 +131,8 @@ fn read_state(read: &mut Read, line: &Line, dates: &Dates, have_moved_on: bool) 
         outside.pieces_back = pieces_back;
     } else if is_tracked {
         outside.set_status(Open);
-        outside.is_unsent = says_unsent(record, line) || (implies_unsent(record, line) && !have_moved_on);
+        outside.is_unsent =
+            says_unsent(record, line) || (implies_unsent(record, line, dates) && !have_moved_on);
     } else {
         return;
     }
@@ -152,16 +153,20 @@ fn says_unsent(record: &Record, line: &Line) -> bool {
 }
 
 /// Whether an open row would look different if its parts had left.
-fn implies_unsent(record: &Record, line: &Line) -> bool {
+fn implies_unsent(record: &Record, line: &Line, dates: &Dates) -> bool {
     let has_telling_status = status_texts(record, line).any(|text| !statuses::is_not_back(text));
-    let shows_sent_parts = line.detail.shows_sent_parts || was_unsent(line);
+    let shows_sent_parts = line.detail.shows_sent_parts || was_unsent(line, dates);
     record.has_column(F::Sent) || (shows_sent_parts && has_telling_status)
 }
 
-/// Whether the last export showed the order's parts as unsent. Today's may have no parts at any vendor to tell by.
-fn was_unsent(line: &Line) -> bool {
-    let steps = line.known.into_iter().flat_map(|order| &order.steps);
-    steps.filter_map(|step| step.progress.as_ref()?.outside).any(|outside| outside.is_unsent)
+/// Whether the order's parts were last known to be ready but unsent. Today's export may have no parts at any vendor to tell by.
+fn was_unsent(line: &Line, dates: &Dates) -> bool {
+    let steps = line.view.into_iter().flat_map(|view| &view.steps);
+    let made = steps.filter(|step| step.status() == OwnStepStatus::Done);
+
+    made.filter_map(|step| step.outside.as_ref())
+        .filter(|outside| outside.status() == Open)
+        .any(|outside| outside.window.is_some_and(|window| dates.has_passed(window.start_s)))
 }
 
 /// A date without a time stands for its whole day.

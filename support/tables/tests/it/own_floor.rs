@@ -1,10 +1,13 @@
 //! Exports from a floor that departs from the plan.
 
 use crate::mapping::mapping;
-use crate::own::{at, change, imported, imported_with, review, summaries};
+use crate::own::{at, change, imported, imported_with, review, review_planned, summaries};
 use crate::{book, catalogue, clock};
 use millpool_proto::v1::OwnOutsideStatus::{Open, Returned, Sent, Unspecified};
-use millpool_proto::v1::{BoardMachine, OwnChange, OwnMachine, OwnOutsideProgress, OwnProgress};
+use millpool_proto::v1::{
+    BoardMachine, OwnChange, OwnMachine, OwnOrderView, OwnOutsideProgress, OwnOutsideView, OwnProgress,
+    OwnStepStatus, OwnStepView, Window,
+};
 use millpool_tables::own::{self, Shop};
 use millpool_tables::{Mapping, Workbook};
 
@@ -114,14 +117,23 @@ fn parts_are_unsent_only_where_the_export_shows_it() {
 
 #[test]
 fn parts_stay_unsent_on_a_day_when_no_vendor_has_any() {
-    let file = |other: &str| {
-        let rows = format!("A@10,L,2,,,done\nA@20,,,V,2,open\nB@10,L,2,,,done\nB@20,,,V,2,{other}");
-        with_vendors("工序状态", &rows)
-    };
+    let file = with_vendors("工序状态", "A@10,L,2,,,done\nA@20,,,V,2,open");
+    let (yesterday, answers) = imported(&file);
+    let now_s = clock().now.as_second();
 
-    let (yesterday, answers) = imported(&file("已发出"));
-    let today = change(review(&file("done"), &yesterday, &answers));
-    assert!(outside(&yesterday).is_unsent && outside(&today).is_unsent);
+    for (status, leaves_s, is_unsent) in
+        [(Open, -86_400, true), (Sent, -86_400, false), (Open, 86_400, false)]
+    {
+        let plan = |view: &mut OwnOrderView| {
+            let window = Some(Window { start_s: now_s + leaves_s, end_s: now_s + 3 * 86_400 });
+            let outside = Some(OwnOutsideView { status: status.into(), window, ..Default::default() });
+            view.steps =
+                vec![OwnStepView { status: OwnStepStatus::Done.into(), outside, ..Default::default() }];
+        };
+
+        let today = change(review_planned(&file, &yesterday, &answers, plan));
+        assert_eq!(outside(&today).is_unsent, is_unsent, "{status:?} from {leaves_s}");
+    }
 }
 
 #[test]
