@@ -65,9 +65,8 @@ fn a_killed_coordinator_opens_and_charges_the_pending_report_once() {
     site.start(site.scheduler(&[]));
     assert_whole(&site);
     site.start_agent();
-    // One planned hour at 180.00, of which 13/113 is VAT.
-    let charged = json!({ "lines": [{ "amount_fen": 18_000, "tax_fen": 2071 }] });
-    site.wait_until_none(|| {
-        site.ask(&["charges", "b000005"]).map_or_else(Some, |now| difference(&charged, &now))
-    });
+    site.confirm_report("member:forge", "b000005");
+    // The minimum, a fifth of the planned hour at 180.00, of which 13/113 is VAT.
+    let charged = json!({ "lines": [{ "amount_fen": 3600, "tax_fen": 414 }] });
+    assert_eq!(difference(&charged, &site.ask(&["charges", "b000005"]).unwrap()), None);
 }
