@@ -157,5 +157,7 @@ fn the_first_plant_is_paid_for_an_undelivered_lot_that_the_second_loses() {
     at(&mut play.alliance, start, &machine, started(&play.id, 1));
     at(&mut play.alliance, start + HOUR, &machine, lost);
 
-    assert_eq!([play.buyer_fen(), play.balance_fen(&first)], [0, pay_fen]);
+    // It has also carried the pieces to the second plant, for 30 CNY.
+    assert_eq!([play.buyer_fen(), play.balance_fen(&first)], [0, pay_fen + 3000]);
+    assert_eq!(play.balance_fen(&Account::Transport), 0);
 }
