@@ -73,7 +73,7 @@ fn the_ledger_holds_through_every_kind_of_posting() {
     for seed in 0..(cases() / 6).max(500) {
         kinds.extend(run_audited(seed, &billing_sequence(seed)).unwrap_or_else(|story| panic!("{story}")).1);
     }
-    assert_eq!(kinds.len(), 13, "{kinds:?}");
+    assert_eq!(kinds.len(), 15, "{kinds:?}");
 }
 
 #[test]

@@ -189,6 +189,7 @@ fn bookings_finished_before_the_upgrade_are_billed_on_request() {
         assert_eq!(bill(&mut alliance, Billing::BillEarlier { since }), Ok(Reply::Billed(count, fen, 0)));
     }
     assert_eq!(lines(&alliance, &bo()), [36_000, 18_000]);
+    assert!(alliance.state.price_lines(before).is_some());
 }
 
 #[test]

@@ -89,13 +89,23 @@ async fn meet_trouble(mut export: Export) {
     assert!(saw_overdue_vendor || export.detail == Detail::OpenOrders, "a late vendor is listed");
 }
 
-/// A rush order for three machines of the real shop, on its second morning.
 #[tokio::test(start_paused = true)]
 #[ignore = "needs public data: make conformance"]
 async fn conformance_of_a_rush_order_that_stays_local() {
+    add_rush_orders(|_| {}, 7).await;
+}
+
+#[tokio::test(start_paused = true)]
+#[ignore = "needs public data: make conformance"]
+async fn conformance_of_a_rush_order_that_stays_local_with_flat_reserves() {
+    add_rush_orders(|policy| policy.fulfilment.as_mut().unwrap().service_level_bp = 0, 5).await;
+}
+
+/// A rush order for three machines of the real shop, on its second morning.
+async fn add_rush_orders(change_policy: fn(&mut millpool_proto::v1::Policy), lists_max: usize) {
     let export = Export::job_shop(Detail::Statuses);
     let mut floor = Floor::new(export.jobs(), export.detail);
-    let office = Office::open(&export, &floor).await;
+    let office = Office::open_under(&export, &floor, change_policy).await;
     floor.work(0, office.lists(0).await);
     office.wait_for(1).await;
     office.import(&export.write(&floor)).await;
@@ -122,7 +132,7 @@ async fn conformance_of_a_rush_order_that_stays_local() {
         println!("{machine}: {} of {open} dates move; lists: {:?}", draft.orders_moved, draft.lists_changed);
         let entered = draft.orders.iter().find(|it| it.reference == "rush").unwrap();
         assert_eq!(entered.status(), OwnOrderStatus::OnTime);
-        assert!(draft.lists_changed.len() <= 5);
+        assert!(draft.lists_changed.len() <= lists_max);
         moved.push(draft.orders_moved as usize);
     }
 

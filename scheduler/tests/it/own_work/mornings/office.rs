@@ -3,7 +3,7 @@
 use super::export::Export;
 use super::floor::{Floor, Lists, SHIFTS};
 use super::{HOUR, morning_s};
-use crate::harness::{Cluster, plant, put_member, put_plant};
+use crate::harness::{Cluster, change_policy, plant, put_member, put_plant};
 use crate::own_work::{Api, apply, plan};
 use crate::simulated::{now_ms, set_now_ms};
 use millpool_proto::v1::report_work_request::Report;
@@ -32,8 +32,15 @@ pub struct Office {
 impl Office {
     /// Founds the plant, and imports its first export.
     pub async fn open(export: &Export, floor: &Floor) -> Office {
+        Office::open_under(export, floor, |_| {}).await
+    }
+
+    /// The same, with a change to the default policy.
+    pub async fn open_under(export: &Export, floor: &Floor, change: fn(&mut v1::Policy)) -> Office {
         set_now_ms(morning_s(0) * 1000);
         let cluster = Cluster::simulated(1).await;
+        change_policy(&cluster.operator(0), change).await;
+
         let operator = cluster.operator(0).library();
         operator.put_member(put_member("acme")).await.unwrap();
         operator.put_plant(put_plant(plant(PLANT, "acme", 0))).await.unwrap();
