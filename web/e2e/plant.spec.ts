@@ -194,18 +194,14 @@ test('machines and plants are added in forms, and the chosen plant is remembered
 test('dragging over booked work shows what it displaces, and then blocks', async ({ page }) => {
   const shop = await pool.shop(['mill', 'lathe', 'grinder']);
   const [dialog, day] = [page.getByRole('dialog'), nextWeek(3)];
-  const booking = await shop.book({
-    reference: 'PO-法兰',
-    quantity: 100,
-    releaseS: chinaTime(day, '09:00'),
-    dueS: inDays(20),
-  });
+  const booking = await shop.book({ quantity: 100, releaseS: chinaTime(day, '09:00'), dueS: inDays(20) });
   await shop.open(page, '/calendar');
   await button(page, 'Next week').click();
-  await expect(page.getByRole('link', { name: /PO-法兰/ })).toBeVisible();
+  // A plant learns the buyer's reference only when it is offered the job.
+  await expect(page.getByRole('link', { name: /operation 1 · Wed .* 09:00/ })).toBeVisible();
   await drag(page, await pointAt(page, 'MILL 1', 48 + 8.5), await pointAt(page, 'MILL 1', 48 + 19.5));
   await expect(dialog.getByLabel('From')).toHaveValue(`${day}T08:00`);
-  await expect(dialog.getByRole('list', { name: 'Displaced work' })).toContainText(`PO-法兰 · ${booking.id}`);
+  await expect(dialog.getByRole('list', { name: 'Displaced work' })).toContainText(booking.id);
   await dialog.getByLabel('Reason').fill('主轴保养');
   expect((await calendarOf(shop)).blocks).toEqual([]);
   await confirm(page, 'Block and reschedule');
@@ -269,13 +265,13 @@ test('an offer is withdrawn, and time is lent by mouse, by touch and by keyboard
 test('holidays are added with a preview, imported and removed', async ({ page }) => {
   const shop = await pool.shop(['mill']);
   const dialog = page.getByRole('dialog');
-  await shop.book({ reference: 'PO-节前', releaseS: chinaTime(nextWeek(2), '09:00'), dueS: inDays(20) });
+  const booking = await shop.book({ releaseS: chinaTime(nextWeek(2), '09:00'), dueS: inDays(20) });
   await shop.open(page, '/calendar?tab=shifts');
   await button(page, 'Add a holiday').click();
   await dialog.getByLabel('First day').fill(nextWeek(2));
   await dialog.getByLabel('Last day').fill(nextWeek(3));
   await dialog.getByLabel('Name').fill('厂庆');
-  await expect(dialog.getByRole('list', { name: 'Displaced work' })).toContainText('PO-节前');
+  await expect(dialog.getByRole('list', { name: 'Displaced work' })).toContainText(booking.id);
   await confirm(page, 'Save and reschedule');
   expect(await openHours(shop.id, nextWeek(3))).toEqual([]);
   await button(page.getByRole('row', { name: /厂庆/ }), 'Remove').click();

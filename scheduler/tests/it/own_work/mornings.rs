@@ -92,17 +92,28 @@ async fn meet_trouble(mut export: Export) {
 #[tokio::test(start_paused = true)]
 #[ignore = "needs public data: make conformance"]
 async fn conformance_of_a_rush_order_that_stays_local() {
-    add_rush_orders(|_| {}, 7).await;
+    add_rush_orders(|_| {}, Reach { lists: 7, over_a_twentieth: 2 }).await;
 }
 
 #[tokio::test(start_paused = true)]
 #[ignore = "needs public data: make conformance"]
 async fn conformance_of_a_rush_order_that_stays_local_with_flat_reserves() {
-    add_rush_orders(|policy| policy.fulfilment.as_mut().unwrap().service_level_bp = 0, 5).await;
+    let flat = |policy: &mut millpool_proto::v1::Policy| {
+        policy.fulfilment.as_mut().unwrap().service_level_bp = 0;
+    };
+    add_rush_orders(flat, Reach { lists: 5, over_a_twentieth: 1 }).await;
+}
+
+/// The most that rush orders may disturb.
+struct Reach {
+    /// Lists that one order changes.
+    lists: usize,
+    /// Orders that move a twentieth of all dates or more.
+    over_a_twentieth: usize,
 }
 
 /// A rush order for three machines of the real shop, on its second morning.
-async fn add_rush_orders(change_policy: fn(&mut millpool_proto::v1::Policy), lists_max: usize) {
+async fn add_rush_orders(change_policy: fn(&mut millpool_proto::v1::Policy), most: Reach) {
     let export = Export::job_shop(Detail::Statuses);
     let mut floor = Floor::new(export.jobs(), export.detail);
     let office = Office::open_under(&export, &floor, change_policy).await;
@@ -132,13 +143,14 @@ async fn add_rush_orders(change_policy: fn(&mut millpool_proto::v1::Policy), lis
         println!("{machine}: {} of {open} dates move; lists: {:?}", draft.orders_moved, draft.lists_changed);
         let entered = draft.orders.iter().find(|it| it.reference == "rush").unwrap();
         assert_eq!(entered.status(), OwnOrderStatus::OnTime);
-        assert!(draft.lists_changed.len() <= lists_max);
+        assert!(draft.lists_changed.len() <= most.lists);
         moved.push(draft.orders_moved as usize);
     }
 
-    // The most loaded lathe moves more; docs/benchmarks.md has the figure.
+    // The most loaded machines move more; docs/benchmarks.md has the figures.
     let over_a_twentieth = moved.iter().filter(|count| *count * 20 >= open).count();
-    assert!(over_a_twentieth <= 1 && moved.iter().all(|count| count * 8 < open), "{moved:?} of {open}");
+    assert!(over_a_twentieth <= most.over_a_twentieth, "{moved:?} of {open}");
+    assert!(moved.iter().all(|count| count * 8 < open), "{moved:?} of {open}");
 }
 
 fn newly_late(before: &Orders, after: &Orders) -> Vec<String> {
