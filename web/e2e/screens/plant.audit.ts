@@ -105,7 +105,7 @@ test('the calendar', async ({ page, start }) => {
   await book(cluster, await seedPlant(cluster), { reference: 'PO-法兰', quantity: 100, releaseS, dueS: inDays(20) });
   await openAs(page, cluster, PLANNER, '/calendar');
   await button(page, 'Next week').click();
-  await expect(page.getByRole('link', { name: /PO-法兰/ })).toBeVisible();
+  await expect(page.getByRole('link', { name: /operation 1 · Wed .* 09:00/ })).toBeVisible();
   await drag(page, await pointAt(page, 'MILL 1', 48 + 8.5), await pointAt(page, 'MILL 1', 48 + 19.5));
   await dialog.getByLabel('Reason').fill('主轴保养');
   await audit(page, 'block-dialog', 'plant /calendar', dialog.getByRole('list', { name: 'Displaced work' }));
