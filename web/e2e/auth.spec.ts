@@ -184,6 +184,21 @@ test('what was typed survives an ended session and a reload', async ({ page }) =
   await expect(page.getByRole('article', { name: 'Cheapest' })).toBeVisible();
 });
 
+test('going back finds a new purchase that was saved after its page was left', async ({ page }) => {
+  await openAs(page, cluster, await addBuyer('back'), '/purchases/new');
+  const billing = heading(page, 'Billing');
+  await page.route('**/SavePurchase', (route) => billing.waitFor().then(() => route.continue()));
+  const saved = page.waitForResponse('**/SavePurchase');
+
+  await page.getByLabel('Quantity').fill('37');
+  await page.getByRole('link', { name: 'Billing' }).click();
+  await (await saved).finished();
+  await page.goBack();
+
+  await expect(page).toHaveURL(/\/purchases\/P/);
+  await expect(page.getByLabel('Quantity')).toHaveValue('37');
+});
+
 test('OpenID Connect signs a known person in, and renews an ended session in a new tab', async ({ page, context }) => {
   providerEmail = 'stranger@elsewhere.example';
   await page.goto(`${cluster.url}/purchases`);

@@ -1,5 +1,5 @@
 import { lazy, type ReactNode, useEffect, useState } from 'react';
-import { useParams } from 'react-router';
+import { useLocation, useParams } from 'react-router';
 import { useCatalogue, useCatalogueQuery } from '../api/catalogue';
 import { usePerson } from '../auth/session';
 import { useParam } from '../lib/useParam';
@@ -27,7 +27,9 @@ interface Opened {
 function EditedPurchase({ id, offered }: { id: string; offered: Draft['supplies'] }): ReactNode {
   const { companyId, login } = usePerson();
   const alliance = { materials: useCatalogue().materials, offered };
-  const open = (): Editor => openEditor(`${companyId}.${login}`, id, alliance);
+  const owner = `${companyId}.${login}`;
+  const visit = `${owner} ${id} ${useLocation().key}`;
+  const open = (): Editor => openEditor(owner, id, alliance, visit);
 
   const [opened, setOpened] = useState<Opened>(() => ({ id, editor: open(), serial: 0 }));
   if (opened.id !== id) {

@@ -129,13 +129,15 @@ function newestByName(drawings: DraftDrawing[]): DraftDrawing[] {
 }
 
 const editors: { slot: string; editor: Editor }[] = [];
+/** By entry of the browser's history. Going back to a new purchase finds it, even if it was created after the page was left. */
+const visited = new Map<string, Editor>();
 
 /** The editor of a purchase's id, or of a slot such as "new", which is free again once its purchase is created. */
-export function openEditor(owner: string, slot: string, alliance: Alliance): Editor {
+export function openEditor(owner: string, slot: string, alliance: Alliance, visit: string): Editor {
   const known = editors.find((entry) => (entry.editor.get().purchase?.id ?? entry.slot) === slot);
-  if (known) return known.editor;
+  const editor = visited.get(visit) ?? known?.editor ?? new Editor(owner, slot, alliance);
 
-  const editor = new Editor(owner, slot, alliance);
-  editors.push({ slot, editor });
+  if (!editors.some((entry) => entry.editor === editor)) editors.push({ slot, editor });
+  visited.set(visit, editor);
   return editor;
 }
