@@ -27,8 +27,9 @@ export function useOrdersAfter(before: Booking[], hasActed: boolean): Booking[] 
   return data?.filter(({ id }) => ids.has(id));
 }
 
-export function keepsPromise({ completesAtS, promise }: Booking): boolean {
-  return completesAtS > 0 && completesAtS <= promise!.byS;
+/** Work that nobody started keeps its planned time, so the plan alone can look on time after the promise has passed. */
+export function keepsPromise({ completesAtS, promise, lateS }: Booking): boolean {
+  return lateS === 0n && completesAtS > 0 && completesAtS <= promise!.byS;
 }
 
 /** How many are planned to keep their promise, as in "7 / 8". */
