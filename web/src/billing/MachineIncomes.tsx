@@ -82,8 +82,8 @@ function Incomes({ income: { machines, totalFen } }: { income: GetMachineIncomeR
       <Section
         title={title}
         hint={t(
-          'Utilisation is a share of the time that a machine was lent or switched on. Own work counts only where an agent reports it. Running work counts before it is charged.',
-          '利用率以设备的共享或开机时间为基数；自用时间仅在接入采集代理后才能统计。在制任务计入利用率，但尚未计费。',
+          'Utilisation is a share of the time that a machine was lent, staffed for own orders or switched on. Own work comes from own orders or from an agent. Pool work counts once it is charged, without closed hours, breakdowns and pauses.',
+          '利用率以设备的共享、自有订单排班或开机时间为基数。自用时间来自自有订单或采集代理；联盟任务在计费后计入，不含休息、停机和暂停。',
         )}
       >
         {before + gain > 0 && <Chart option={option} label={title} height={80 + 30 * bars.length} />}

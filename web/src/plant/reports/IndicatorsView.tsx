@@ -58,6 +58,10 @@ async function loadReport({ plantId = '', group, zone }: Props & { zone: string 
   };
 }
 
+function hours(seconds: bigint): string {
+  return (Number(seconds) / 3600).toFixed(1);
+}
+
 function Headline({ total }: { total: Indicators }): ReactNode {
   const [t, format] = [useT(), useFormat()];
   const energyKwh = Number(total.energyMeasuredWh + total.energyModelledWh) / 1000;
@@ -72,6 +76,11 @@ function Headline({ total }: { total: Indicators }): ReactNode {
       t('Good pieces', '合格件数'),
       format.number(total.piecesGood),
       t(`${format.number(total.piecesScrapped)} scrapped`, `报废 ${format.number(total.piecesScrapped)} 件`),
+    ],
+    [
+      t('Own work', '自有订单工时'),
+      `${hours(total.ownS)} ${t('h', '小时')}`,
+      t('Reported or assumed; part of no ratio', '按报工或计划推定，不计入各项比率'),
     ],
     [t('Energy', '能耗'), `${format.number(energyKwh, 1)} kWh`, format.carbon(total.carbonG)],
   ];
@@ -96,7 +105,6 @@ function Figures({ days, groups, groupName }: { days: Row[]; groups: Row[]; grou
     isFigure: true,
     cell: ({ figures }) => of(figures),
   });
-  const hours = (seconds: bigint): string => (Number(seconds) / 3600).toFixed(1);
   return (
     <section className="panel">
       <div className="report-head">
@@ -118,6 +126,7 @@ function Figures({ days, groups, groupName }: { days: Row[]; groups: Row[]; grou
           { title: isByDay ? t('Day', '日期') : groupName, cell: ({ name }) => <span className="figure">{name}</span> },
           figure(t('Lent (h)', '共享（小时）'), (of) => hours(of.plannedBusyS)),
           figure(t('Producing (h)', '加工（小时）'), (of) => hours(of.productionS)),
+          figure(t('Own work (h)', '自有订单（小时）'), (of) => hours(of.ownS)),
           figure(t('No data (h)', '无数据（小时）'), (of) => hours(of.unknownS)),
           ...measures(t).map(({ key, name }) => figure(name, (of) => format.percent(of[key]))),
           figure(t('Good', '合格'), (of) => format.number(of.piecesGood)),
