@@ -44,7 +44,7 @@ test('material goes in two parts, a wrong count is corrected, and a lost shipmen
   await button(await todo(page, 'Finish operation 1'), 'Finish').click();
   await insist(dialog);
   await expect(dialog).toContainText('would have taken');
-  await expect(dialog).not.toContainText('Time since the start');
+  await expect(dialog).toContainText('Paid time');
   await expect(amount(page)).toContainText('Your net pay: ¥');
   const previewed = await amount(page).innerText();
   await confirm(page, 'Finish now');

@@ -337,7 +337,7 @@ test('a job is started, scrapped, interrupted and finished on a phone', async ({
   expect(finished.assignments[0].piecesGood).toBe(19);
 });
 
-test('the dispatch list follows changes, and shows overtaken work, outside steps and a remote session', async ({
+test('the dispatch list follows changes, and shows paused work, outside steps and a remote session', async ({
   page,
 }) => {
   const shop = await pool.shop(['mill', 'lathe', 'grinder']);
@@ -356,7 +356,7 @@ test('the dispatch list follows changes, and shows overtaken work, outside steps
   await shop.report({ case: 'started', value: { bookingId: second.id } });
   const remote = pool.cluster.client(RemoteService, pool.buyerToken);
   const { session } = await remote.openSession({ requestId: id(), bookingId: second.id });
-  await expect(task).toContainText('Not reported as finished');
+  await expect(task).toContainText('Paused, 0 of 20 made');
   await expect(page.getByRole('alert')).toContainText('MILL 1');
 
   const download = page.waitForEvent('download');

@@ -90,7 +90,7 @@ test('an overrun is countered from the finish dialog, and paid', async ({ page }
 
   await button(page, 'Finish').click();
   const finish = page.getByRole('dialog', { name: 'Finish' });
-  await expect(finish).toContainText('Planned, with setup30 min');
+  await expect(finish).toContainText(/Time worked4 h.*Planned, with setup30 min/);
   await button(finish, 'Counter').click();
   const counter = page.getByRole('dialog', { name: 'Counter' });
   await counter.getByLabel('Time per piece').fill('9');
@@ -106,6 +106,22 @@ test('an overrun is countered from the finish dialog, and paid', async ({ page }
   await openAs(page, cluster, BUYER, '/billing');
   // 30 minutes of setup and changeover at 80 yuan an hour, and 3 hours at 120.
   await expect(page.getByRole('main')).toContainText('¥400.00');
+});
+
+test('a job that is paused after all its planned time asks for its finish, and can resume', async ({ page }) => {
+  await addShop(cluster, 'jialing', '嘉陵精密', 'mill');
+  const [first, second] = [await bookJob(1), await bookJob(2)];
+  await report(cluster, 'jialing-mill-1', { case: 'started', value: { bookingId: first.id } });
+  await cluster.skipAhead(3600);
+  await report(cluster, 'jialing-mill-1', { case: 'started', value: { bookingId: second.id } });
+  await openAs(page, cluster, PLANNER);
+
+  const tasks = region(page, 'MILL 1').getByRole('listitem');
+  await expect(tasks).toHaveText([/PO-271.*Not reported as finished/, /PO-272.*Running/]);
+  await button(page, 'Resume').click();
+  await expect(page.getByRole('dialog')).toContainText('This pauses PO-272');
+  await confirm(page, 'Resume now');
+  await expect(tasks).toHaveText([/PO-271.*Pause/, /PO-272.*Paused, 0 of 20 made/]);
 });
 
 test('a job that was never started names its delay and its promise', async ({ page }) => {

@@ -154,7 +154,7 @@ test('the shop floor', async ({ page, start }) => {
   await cluster.client(RemoteService, token).openSession({ requestId: id(), bookingId: second.id });
   await visit(page, '/work');
   await expect(page.getByRole('alert')).toContainText('MILL 1');
-  await audit(page, 'work', 'plant /work', 'Not reported as finished');
+  await audit(page, 'work', 'plant /work', 'Paused, 0 of 20 made');
   const task = region(page, 'MILL 1').getByRole('listitem').filter({ hasText: '电机座' });
   await button(task, 'Finish').click();
   await button(dialog, 'Scrapped pieces: one more').click();

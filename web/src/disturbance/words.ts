@@ -27,6 +27,7 @@ function causeName(cause: DisturbanceCause, t: Translate): string | undefined {
     [DisturbanceCause.MACHINE_BACK]: t('Machine available again', '设备已恢复'),
     [DisturbanceCause.NO_GOOD_PIECE]: t('No good piece', '整批不合格'),
     [DisturbanceCause.PIECES_LOST]: t('Pieces lost', '工件丢失'),
+    [DisturbanceCause.JOB_PAUSED]: t('Job paused', '任务暂停'),
   }[cause];
 }
 

@@ -29,7 +29,7 @@ function endName(cause: EndCause, t: Translate): string {
   }[cause];
 }
 
-export function stageOf({ stage, counter, endCause }: PlantJob, t: Translate): [Tone, string] {
+export function stageOf({ stage, counter, endCause, assignments }: PlantJob, t: Translate): [Tone, string] {
   switch (stage) {
     case JobStage.PROVISIONAL:
       return ['neutral', t('Provisional', '暂定')];
@@ -38,7 +38,9 @@ export function stageOf({ stage, counter, endCause }: PlantJob, t: Translate): [
     case JobStage.ACCEPTED:
       return ['info', t('Accepted', '已接单')];
     case JobStage.RUNNING:
-      return ['info', t('Running', '加工中')];
+      return assignments.some(({ pausedAtS }) => pausedAtS > 0n)
+        ? ['warning', t('Paused', '已暂停')]
+        : ['info', t('Running', '加工中')];
     case JobStage.FINISHED:
       return ['good', t('Finished', '已完工')];
     default:

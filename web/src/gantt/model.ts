@@ -3,7 +3,17 @@
 import type { Window } from '../gen/millpool/v1/common_pb';
 
 export type BarState =
-  'planned' | 'frozen' | 'running' | 'assumed' | 'stopped' | 'outside' | 'finished' | 'held' | 'pool' | 'atRisk';
+  | 'planned'
+  | 'frozen'
+  | 'running'
+  | 'paused'
+  | 'assumed'
+  | 'stopped'
+  | 'outside'
+  | 'finished'
+  | 'held'
+  | 'pool'
+  | 'atRisk';
 
 export interface Span {
   start: number;

@@ -28,6 +28,7 @@ export const STATES: Record<BarState, Look & { name: (t: Translate) => string }>
   frozen: { ...BLUE, name: (t) => t('Frozen', '已锁定') },
   outside: { ...BLUE, name: (t) => t('Outside step', '外协') },
   stopped: { ...BLUE, mark: '×', name: (t) => t('Stopped by a breakdown', '因停机中断') },
+  paused: { ...BLUE, mark: '‖', name: (t) => t('Paused, to resume', '已暂停，待继续') },
   running: { ...GREEN, name: (t) => t('Running', '加工中') },
   assumed: { ...GREEN, name: (t) => t('Running (assumed)', '加工中（按计划推定）') },
   atRisk: { ...RED, name: (t) => t('At risk', '交期有风险') },

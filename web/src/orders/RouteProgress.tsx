@@ -23,7 +23,12 @@ function AssignmentLine({ booking, assignment }: { booking: Booking; assignment:
   const [start, end] = [assignment.startedAtS || assignment.startS, assignment.finishedAtS || assignment.endS];
   const status = {
     [OperationState.PLANNED]: <Pill>{t('Planned', '待加工')}</Pill>,
-    [OperationState.RUNNING]: <Pill tone="info">{t('Running', '加工中')}</Pill>,
+    [OperationState.RUNNING]:
+      assignment.pausedAtS > 0n ? (
+        <Pill tone="warning">{t('Paused', '已暂停')}</Pill>
+      ) : (
+        <Pill tone="info">{t('Running', '加工中')}</Pill>
+      ),
     [OperationState.FINISHED]: <Pill tone="good">{t('Finished', '已完工')}</Pill>,
   }[state];
   const mayOperate = isBuyer && booking.status === BookingStatus.CONFIRMED && state !== OperationState.FINISHED;

@@ -19,7 +19,7 @@ export function OpenSessionButton({
   isMain?: boolean;
 }): ReactNode {
   const [t, now, navigate] = [useT(), useNow(), useNavigate()];
-  const { operation, subLot, state, startS, endS } = assignment;
+  const { operation, subLot, state, startS, endS, pausedAtS } = assignment;
   const open = useWrite(async (lot: string, requestId) => {
     // Opening a second session would end the first, which a colleague may be using.
     const { sessions } = await remoteService.listSessions({ bookingId: lot, openOnly: true });
@@ -27,7 +27,7 @@ export function OpenSessionButton({
     const session = existing ?? (await remoteService.openSession({ requestId, bookingId: lot, operation })).session;
     if (session) void navigate(`/sessions/${session.id}`);
   });
-  if (state !== OperationState.RUNNING && (now < startS || now >= endS)) return null;
+  if (pausedAtS > 0n || (state !== OperationState.RUNNING && (now < startS || now >= endS))) return null;
   return (
     <div>
       <Button

@@ -52,6 +52,7 @@ const STEPS: Words = {
   'close-enquiry': ['Enquiry closed', '结束询价'],
   'report-start': ['Start reported', '开工报工'],
   'report-progress': ['Progress reported', '进度报工'],
+  'report-pause': ['Pause reported', '暂停报工'],
   'report-finish': ['Finish reported', '完工报工'],
   'report-scrap': ['Scrap reported', '报废报工'],
   'report-down': ['Breakdown reported', '上报停机'],

@@ -24,6 +24,10 @@ function timeText(job: PlantJob, assignment: Assignment, t: Translate, format: F
   if (assignment.state === OperationState.FINISHED || job.stage === JobStage.ENDED)
     return endS > 0 && hoursText({ startS, endS }, format);
 
+  if (assignment.pausedAtS > 0n) {
+    const since = format.dateTime(assignment.pausedAtS);
+    return t(`paused since ${since}`, `${since} 起暂停`);
+  }
   if (endS === 0n) return t('Waiting for a machine', '等待重新排产');
   if (job.finishByS > nowS()) return finishByText(format.dateTime(job.finishByS), t);
   if (endS > nowS()) return hoursText({ startS, endS }, format);

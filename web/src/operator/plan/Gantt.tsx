@@ -27,8 +27,8 @@ export function Gantt(props: Props): ReactNode {
         { name: t('Changeover', '换型'), fill: INK.changeover },
       ]}
       help={t(
-        'White is lent time, and the dark line is now. A dashed bar is only held.',
-        '白底是共享时段，深色竖线是当前时间，虚线框表示仅为预留。',
+        'White is lent time, and the dark line is now. A dashed bar is only held, and ‖ marks the rest of a paused job.',
+        '白底是共享时段，深色竖线是当前时间，虚线框表示仅为预留，‖ 表示已暂停任务的剩余部分。',
       )}
       tip={(bar, row) => <BarTip bar={bar} row={row} />}
       selection={(bar, row, clear) => <Selection bar={bar} row={row} onClear={clear} />}

@@ -1,5 +1,6 @@
 import { create } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
+import { OperationState } from '../../gen/millpool/v1/booking_pb';
 import { MachineSchema, MachineState } from '../../gen/millpool/v1/capacity_pb';
 import { GetPlanResponseSchema } from '../../gen/millpool/v1/plan_pb';
 import { buildModel, loadsOf, type Outages, outagesOf } from './model';
@@ -47,6 +48,16 @@ test('a bar is named by its part, its reference or its id, and pauses while its 
   expect(withPart.labels).toEqual(['输入轴 127-01 · PO-7', '输入轴 127-01', '输入轴…', '输入…']);
   expect([withReference.labels[0], withNeither.labels[0]]).toEqual(['P-8', 'b3']);
   expect(withPart.pauses).toEqual([{ start: 900, end: 2000 }]);
+});
+
+test('the rest of a paused operation is not drawn as running', () => {
+  const entries = [0n, 50n].map((pausedAtS) => ({
+    machineId: 'mill',
+    assignment: { state: OperationState.RUNNING, pausedAtS },
+  }));
+  const { bars } = modelOf('', create(GetPlanResponseSchema, { rows: [{ machineId: 'mill', open }], entries }));
+
+  expect(bars.map(({ state }) => state)).toEqual(['running', 'paused']);
 });
 
 test('a broken machine is marked until its repair, or until now if that is overdue', () => {

@@ -41,7 +41,7 @@ function grouped<T>(items: T[], keyOf: (item: T) => string): Map<string, T[]> {
 function stateOf({ assignment, bookingId, frozen }: PlanEntry, data: PlanData): BarState {
   if (assignment?.state === OperationState.FINISHED) return 'finished';
   if (data.atRisk.has(bookingId)) return 'atRisk';
-  if (assignment?.state === OperationState.RUNNING) return 'running';
+  if (assignment?.state === OperationState.RUNNING) return assignment.pausedAtS > 0n ? 'paused' : 'running';
   if (data.held.has(bookingId)) return 'held';
   return frozen ? 'frozen' : 'planned';
 }

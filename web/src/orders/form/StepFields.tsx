@@ -70,7 +70,7 @@ export function MachineStepFields({ at, step, onChange }: Props<MachineStep>): R
             />
           )}
         </Field>
-        <Field name={`${at}.pause`} label={t('May pause at breaks', '班次间可否暂停')}>
+        <Field name={`${at}.pause`} label={t('May pause for breaks or other work', '休息或插单时可否暂停')}>
           {(control) => (
             <Select
               {...control}

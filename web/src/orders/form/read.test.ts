@@ -1,6 +1,6 @@
 import { create } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
-import { BookingSchema } from '../../gen/millpool/v1/booking_pb';
+import { BookingSchema, OrderSchema, PauseRule } from '../../gen/millpool/v1/booking_pb';
 import { CatalogueEntrySchema } from '../../gen/millpool/v1/catalogue_pb';
 import { MaterialSupply } from '../../gen/millpool/v1/fulfilment_terms_pb';
 import { translators } from '../../i18n';
@@ -64,6 +64,13 @@ test('round stock of an unknown material weighs as steel', () => {
   expect(estimateMassKg({ ...draft, material: '?', shape: 'round', diameter: '60', length: '180' }, materials)).toBe(
     3.995,
   );
+});
+
+test('an operation that states no rule pauses between pieces', () => {
+  const { steps } = draftOf(create(OrderSchema, { route: [{}, { splittable: true }, { pause: PauseRule.NEVER }] }));
+  const { BETWEEN_PIECES, ANYWHERE, NEVER } = PauseRule;
+
+  expect(steps).toMatchObject([{ pause: BETWEEN_PIECES }, { pause: ANYWHERE }, { pause: NEVER }]);
 });
 
 test('a search for a group finds its grades', () => {

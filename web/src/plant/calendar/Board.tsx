@@ -73,18 +73,20 @@ export function Board({ dates, machines, plan, calendar, onSelect, onDay }: Prop
   }
 
   function work({ bookingId, assignment, frozen }: PlanEntry): ReactNode {
-    const { subLot, operation, state } = assignment!;
+    const { subLot, operation, state, pausedAtS } = assignment!;
     const lot = subLot > 1 ? `${bookingId}-${subLot}` : bookingId;
     const job = jobs?.find((job) => job.bookingId === lot);
     const name = job?.order?.reference || lot;
     // The dispatch list has confirmed work only.
     const planned = jobs && !job ? 'held' : frozen ? 'frozen' : '';
-    const kind = state === OperationState.FINISHED ? 'done' : state === OperationState.RUNNING ? 'running' : planned;
+    const begun = pausedAtS > 0n ? 'paused' : 'running';
+    const kind = state === OperationState.FINISHED ? 'done' : state === OperationState.RUNNING ? begun : planned;
     const words = [
       name,
       job?.buyerName,
       t(`operation ${operation + 1}`, `工序 ${operation + 1}`),
       period(format, assignment!, zone),
+      kind === 'paused' && t('Paused', '已暂停'),
     ];
     const label = words.filter(Boolean).join(' · ');
     return (

@@ -27,6 +27,7 @@ function Legend(): ReactNode {
     ['board-work', t('Booked', '已排产')],
     ['board-work frozen', t('Frozen', '已锁定')],
     ['board-work running', t('Running', '加工中')],
+    ['board-work paused', t('Paused', '已暂停')],
     ['board-work done', t('Finished, or a changeover', '已完工或换型')],
   ];
   return (

@@ -22,8 +22,8 @@ export function PayRule({ task, fulfilment }: { task: Task; fulfilment: Fulfilme
       return fixedPriceText(job.fenPerPiece, t, format) + t(', however long it took.', '，与用时无关。');
 
     return t(
-      `Pay follows the time taken, up to the agreed price. At least ${share} of the planned run time counts.`,
-      `按实际工时计费，不超过约定价；至少按计划加工时间的 ${share} 计。`,
+      `Pay follows the time worked, up to the agreed price. Closed hours, breakdowns and pauses are left out. At least ${share} of the planned run time counts.`,
+      `按实际工时计费（不含休息、停机和暂停），不超过约定价；至少按计划加工时间的 ${share} 计。`,
     );
   }
 

@@ -17,8 +17,6 @@ import {
   isReportable,
   isTask,
   lateOf,
-  nextTask,
-  pauseOf,
   type Queue,
   startsFromOwnBlanks,
   type Task,
@@ -48,7 +46,6 @@ export function QueuePanel({ queue, now, search }: { queue: Queue; now: number; 
     const TaskDialog = DIALOGS[action];
     openDialog((close) => <TaskDialog task={task} queue={queue} onClose={close} />);
   };
-  const next = nextTask(queue);
   const toStart = taskToStart(queue);
   const shown = isUnfolded || search ? entries : nowAndNext(queue);
   const folded = entries.filter((entry) => !shown.includes(entry));
@@ -84,10 +81,8 @@ export function QueuePanel({ queue, now, search }: { queue: Queue; now: number; 
               <TaskRow
                 key={`${entry.item.bookingId}/${entry.item.operation}`}
                 task={entry}
-                pausesFor={pauseOf(entry, queue)}
-                isMachineDown={machine.down}
+                queue={queue}
                 isNext={entry === toStart && !machine.down}
-                isMachineFree={!next?.item.running}
                 now={now}
                 onAction={(action) => open(entry, action)}
               />

@@ -22,7 +22,9 @@ const BACKDATE_MIN_S = 600;
 
 interface PreviewedPay {
   consequences: Consequence[];
-  /** The report's time in the preview. A report with this time posts exactly these amounts. */
+  /** For a finish: the setup and run time that counts for pay. */
+  workedS: number;
+  /** The time that the preview gave an undated report. A report with this time posts exactly these amounts. */
   atS: bigint | undefined;
 }
 
@@ -38,13 +40,19 @@ function presentS({ timeline, jobs }: Fulfilment): bigint {
 
 /** `request` is undefined while there is nothing to preview. `clock` dates a report that has no time. */
 export function usePayPreview(request: ReportRequest | undefined, clock?: () => bigint): Preview<PreviewedPay> {
+  const seesMoney = useSeesMoney();
+
   async function ask(asked: ReportRequest): Promise<PreviewedPay> {
-    const atS = asked.atS || clock?.();
-    const { consequences } = await shopFloorService.reportWork({ ...asked, atS, confirmed: true, preview: true });
-    return { consequences, atS };
+    const atS = clock?.();
+    const dated = { ...asked, atS: asked.atS || atS };
+    const { consequences, workedS } = await shopFloorService.reportWork({ ...dated, confirmed: true, preview: true });
+    return { consequences, workedS: Number(workedS), atS };
   }
 
-  return useStepPreview(useSeesMoney() ? request : undefined, ask, REFRESH_MS);
+  // Somebody who sees no money gets only the worked time of a finish, and need not wait for it.
+  const isFinish = request?.report?.case === 'finished';
+  const preview = useStepPreview(seesMoney || isFinish ? request : undefined, ask, REFRESH_MS);
+  return seesMoney ? preview : { ...preview, isEnabled: false, blocks: false };
 }
 
 /** `bookingId` is undefined for own work, and `request` while the form is incomplete. */
@@ -53,7 +61,7 @@ export function usePay(bookingId: string | undefined, request: ReportRequest | u
   const seesMoney = useSeesMoney();
   const backdateS = useFulfilmentRules()?.backdateS ?? BACKDATE_MIN_S;
 
-  const isDated = fulfilment && request?.report?.case === 'finished' && backdateS >= BACKDATE_MIN_S;
+  const isDated = seesMoney && fulfilment && request?.report?.case === 'finished' && backdateS >= BACKDATE_MIN_S;
   const preview = usePayPreview(fulfilment && request, isDated ? () => presentS(fulfilment) : undefined);
   return { ...preview, fulfilment, blocks: preview.blocks || (seesMoney && isLoading) };
 }

@@ -1,4 +1,4 @@
-/** The real times of a start or a finish, and the confirmation of a report that the server doubts. */
+/** The real times of a start, a pause or a finish, and the confirmation of a report that the server doubts. */
 
 import { Alert, Checkbox, Form, Input } from 'antd';
 import { type ReactNode, useState } from 'react';
@@ -32,10 +32,13 @@ export function useDoubt(): [Problem | undefined, (refusal: Problem) => boolean]
 
 export function ReportTimes({
   isFinish,
+  atLabel,
   isOpen,
   doubt,
 }: {
   isFinish?: boolean;
+  /** Names the time of a report that is neither a start nor a finish. */
+  atLabel?: string;
   isOpen?: boolean;
   doubt?: Problem;
 }): ReactNode {
@@ -64,7 +67,7 @@ export function ReportTimes({
       )}
       <details className="plant-notes" open={isOpen || Boolean(doubt)}>
         <summary>{t('Enter the real time', '补录实际时间')}</summary>
-        {field(isFinish ? 'startedAt' : 'at', t('Started at', '实际开工时间'))}
+        {field(isFinish ? 'startedAt' : 'at', atLabel ?? t('Started at', '实际开工时间'))}
         {isFinish && field('at', t('Finished at', '实际完工时间'))}
       </details>
     </>

@@ -4,16 +4,21 @@ import { useT } from '../../i18n';
 import { useOpenDialog } from '../../ui/DialogHost';
 import { FormDialog } from '../../ui/FormDialog';
 import { shopFloorService } from '../common/data';
+import { PauseWarning } from './PauseWarning';
 import { ReportPay, usePayPreview } from './ReportPay';
+import type { Task } from './tasks';
 
 interface Props {
   of: { bookingId: string; machineId: string };
   isInUse: boolean;
+  /** What runs on its machine. */
+  running: Task | undefined;
 }
 
 function SlotDialog({
   of: { bookingId, machineId },
   isInUse,
+  running,
   label,
   onClose,
 }: Props & { label: string; onClose(): void }): ReactNode {
@@ -42,6 +47,7 @@ function SlotDialog({
               '登记设备已交给需求方使用。时段到时自动结束，无需报完工。',
             )}
       </p>
+      {!isInUse && running && <PauseWarning running={running} />}
       <ReportPay pay={pay} isFinish />
     </FormDialog>
   );

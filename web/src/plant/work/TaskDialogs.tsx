@@ -4,7 +4,7 @@ import { Alert, Form } from 'antd';
 import { type ComponentType, type ReactNode, useRef } from 'react';
 import { Place } from '../../fulfilment/Place';
 import { useT } from '../../i18n';
-import { nowS, useNow } from '../../lib/clock';
+import { nowS } from '../../lib/clock';
 import { useFormat } from '../../lib/format';
 import { Facts } from '../../ui/Facts';
 import { useConfirmation } from '../../ui/useConfirmation';
@@ -16,18 +16,20 @@ import { useValues, WriteForm } from '../common/WriteForm';
 import { useZone } from '../plants/chosen';
 import { CountField, ReasonField, UntilField, untilS } from './inputs';
 import { Overrun } from './Overrun';
+import { PauseWarning } from './PauseWarning';
 import { PayRule } from './PayRule';
-import { type Pay, ReportPay, type ReportRequest, usePay } from './ReportPay';
+import { ReportPay, type ReportRequest, usePay } from './ReportPay';
 import { ReportTimes, TIME_FIELDS, type Times, useDoubt } from './ReportTimes';
 import {
   assignmentOf,
+  forbidsPauses,
   hasNewDrawing,
   isSameOperation,
   jobOf,
   listedItem,
   nextTask,
-  piecesSoFar,
   type Queue,
+  runningTask,
   startsFromOwnBlanks,
   type Task,
   titleOf,
@@ -62,6 +64,11 @@ function operationOf({ item }: Task): { bookingId: string; operation: number } {
   return { bookingId: item.bookingId, operation: item.operation };
 }
 
+/** Starts a task, or resumes a paused one. */
+export function reportStart(task: Task, requestId: string, times?: Times, zone?: string): Promise<unknown> {
+  return report(task, requestId, { case: 'started', value: operationOf(task) }, times, zone);
+}
+
 function TaskDialog({
   title,
   task,
@@ -93,9 +100,11 @@ export function StartDialog(props: TaskProps): ReactNode {
   const [other, planned] = [titleOf(first), format.dateTime(item.startS, zone)];
   const [doubt, onRefusal] = useDoubt();
   const canStartNow = listedItem(task, queue)?.canStartNow;
+  const running = runningTask(queue);
   const warnings = [
     hasNewDrawing(task) && t('The drawing has a new revision. Acknowledge it first.', '图纸已升版，请先确认新图纸。'),
     task.todo?.isWaiting &&
+      !item.paused &&
       !item.waitsForPart &&
       !startsFromOwnBlanks(task) &&
       t(
@@ -108,29 +117,78 @@ export function StartDialog(props: TaskProps): ReactNode {
         'The previous operation has not been reported as started. Check that the parts are here.',
         '上道工序尚未报开工，请确认工件已到。',
       ),
-    !isSameOperation(first.item, item) &&
-      (first.item.running
-        ? t(
-            `${other} is still running here. Finish it first if it is done.`,
-            `${other} 仍在加工中；如已完成，请先报完工。`,
-          )
-        : t(`${other} is planned before this one, and may be moved.`, `${other} 排在本任务之前，可能因此被调整。`)),
-    Number(item.startS) > nowS() + HOUR_S &&
+    !running &&
+      !isSameOperation(first.item, item) &&
+      t(`${other} is planned before this one, and may be moved.`, `${other} 排在本任务之前，可能因此被调整。`),
+    !item.paused &&
+      Number(item.startS) > nowS() + HOUR_S &&
       t(`It is not planned until ${planned}.`, `计划开工时间为 ${planned}，现在属于提前开工。`),
   ];
+  const [title, action, done] = item.paused
+    ? [t('Resume this operation?', '继续加工？'), t('Resume now', '确认继续'), t('Resumed', '已继续加工')]
+    : [t('Start this operation?', '确认开工？'), t('Start now', '确认开工'), t('Start reported', '已报开工')];
   return (
-    <TaskDialog {...props} title={t('Start this operation?', '确认开工？')}>
+    <TaskDialog {...props} title={title}>
       <WriteForm
-        action={t('Start now', '确认开工')}
-        done={t('Start reported', '已报开工')}
+        action={action}
+        done={done}
         fields={{ at_s: 'at' }}
-        send={(times: Times, id) => report(task, id, { case: 'started', value: operationOf(task) }, times, zone)}
+        send={(times: Times, id) => reportStart(task, id, times, zone)}
         onRefusal={onRefusal}
         onClose={onClose}
       >
-        {!canStartNow &&
+        {running && !isSameOperation(running.item, item) && <PauseWarning running={running} />}
+        {(!canStartNow || item.paused) &&
           warnings.map((warning) => warning && <Alert key={warning} type="warning" showIcon title={warning} />)}
-        <ReportTimes doubt={doubt} />
+        <ReportTimes atLabel={item.paused ? t('Resumed at', '实际继续时间') : undefined} doubt={doubt} />
+      </WriteForm>
+    </TaskDialog>
+  );
+}
+
+export function PauseDialog(props: TaskProps): ReactNode {
+  const [t, zone, [doubt, onRefusal]] = [useT(), useZone(), useDoubt()];
+  const { task, queue, onClose } = props;
+  const { own, pieces, piecesMade } = task.item;
+  const initial: Times & { good: string; until?: string } = { good: `${piecesMade}` };
+  const listed = listedItem(task, queue);
+
+  function send({ good, until, ...times }: typeof initial, requestId: string): Promise<unknown> {
+    const value = { ...operationOf(task), piecesGood: parseNumber(good), resumesAtS: untilS(until, zone) };
+    return report(task, requestId, { case: 'paused', value }, times, zone);
+  }
+
+  return (
+    <TaskDialog {...props} title={t('Pause this operation', '暂停加工')}>
+      <WriteForm
+        initial={initial}
+        fields={{ at_s: 'at', 'paused.pieces_good': 'good', 'paused.resumes_at_s': 'until' }}
+        action={t('Pause now', '确认暂停')}
+        done={t('Pause reported', '已报暂停')}
+        send={send}
+        onRefusal={onRefusal}
+        onClose={onClose}
+      >
+        {listed && forbidsPauses(listed) && !doubt && (
+          <Alert type="warning" showIcon title={t('Its order does not allow a pause.', '该订单不允许暂停。')} />
+        )}
+        {/* The server takes 0 to mean the last count. */}
+        <CountField
+          name="good"
+          label={t('Good pieces so far', '累计合格数')}
+          min={Math.min(1, piecesMade)}
+          max={pieces}
+        />
+        {!own && <UntilField label={t('Resume at (optional)', '预计继续时间（选填）')} />}
+        <p className="muted plant-help">
+          {own
+            ? t('The step returns to the queue, and keeps its count.', '该工序将重新排队，已做件数保留。')
+            : t(
+                'The job keeps its price, and neither the pause nor the second setup is paid.',
+                '任务价格不变，暂停时间和再次调机不计费。',
+              )}
+        </p>
+        <ReportTimes atLabel={t('Paused at', '实际暂停时间')} doubt={doubt} />
       </WriteForm>
     </TaskDialog>
   );
@@ -139,15 +197,12 @@ export function StartDialog(props: TaskProps): ReactNode {
 export function ProgressDialog(props: TaskProps): ReactNode {
   const [t, format, zone] = [useT(), useFormat(), useZone()];
   const { task, onClose } = props;
-  const { overtaken, pieces, endS } = task.item;
+  const { paused, pieces, piecesMade, endS } = task.item;
   const [confirmable, question] = useConfirmation();
   return (
-    <TaskDialog
-      {...props}
-      title={overtaken ? t('Resume this operation', '继续加工') : t('Report progress', '汇报进度')}
-    >
+    <TaskDialog {...props} title={t('Report progress', '汇报进度')}>
       <WriteForm
-        initial={{ good: `${piecesSoFar(task)}`, until: '' }}
+        initial={{ good: `${piecesMade}`, until: '' }}
         fields={{ 'progress.pieces_good': 'good', 'progress.expected_end_s': 'until' }}
         action={t('Report', '提交')}
         done={t('Progress reported', '进度已提交')}
@@ -160,8 +215,8 @@ export function ProgressDialog(props: TaskProps): ReactNode {
         onClose={onClose}
       >
         <CountField name="good" label={t('Good pieces so far', '累计合格数')} max={pieces} />
-        <UntilField label={t('New expected end', '新的预计完工时间')} isRequired={overtaken} />
-        {!overtaken && (
+        {!paused && <UntilField label={t('New expected end', '新的预计完工时间')} />}
+        {!paused && (
           <p className="muted plant-help">
             {t(
               `Optional: the plan follows your count and the clock. It now expects ${format.dateTime(endS, zone)}.`,
@@ -175,39 +230,10 @@ export function ProgressDialog(props: TaskProps): ReactNode {
   );
 }
 
-interface Durations {
-  /** From the start to the finish; undefined without a start. */
-  takenS: number | undefined;
-  /** Setup and run; undefined for work that is on no dispatch list. */
-  plannedS: number | undefined;
-}
-
-function useDurations({ task, queue }: TaskProps, times: Times, pay: Pay): Durations {
-  const zone = useZone();
-  const now = useNow(1000);
-  const start = secondsOf(times.startedAt, zone) || Number(assignmentOf(task)?.startedAtS);
-  const end = secondsOf(times.at, zone) || Number(pay.result?.atS ?? now);
-  const listed = listedItem(task, queue);
-
-  return { takenS: start > 0 ? Math.max(0, end - start) : undefined, plannedS: listed && listed.setupS + listed.runS };
-}
-
-function TimeTaken({ takenS, plannedS }: Durations): ReactNode {
-  const t = useT();
-  const { duration } = useFormat();
-  return (
-    <Facts
-      items={[
-        [t('Time since the start', '开工至完工'), takenS !== undefined && duration(takenS)],
-        [t('Planned, with setup', '计划工时（含调机）'), plannedS !== undefined && duration(plannedS)],
-      ]}
-    />
-  );
-}
-
 export function FinishDialog(props: TaskProps): ReactNode {
   const [t, zone, [doubt, onRefusal]] = [useT(), useZone(), useDoubt()];
-  const { task, onClose } = props;
+  const { duration } = useFormat();
+  const { task, queue, onClose } = props;
   const { pieces } = task.item;
   const initial: Times & { good: string; scrapped: string } = { good: `${pieces}`, scrapped: '0' };
   const [form] = Form.useForm<typeof initial>();
@@ -228,9 +254,13 @@ export function FinishDialog(props: TaskProps): ReactNode {
   );
   const lastSent = useRef<ReportRequest>(undefined);
 
-  const { takenS, plannedS } = useDurations(props, values, pay);
+  const listed = listedItem(task, queue);
+  const plannedS = listed && listed.setupS + listed.runS;
+  const workedS = pay.result?.workedS;
   const job = pay.fulfilment && jobOf(task, pay.fulfilment);
-  const isOverrun = (takenS ?? 0) > (plannedS ?? Infinity) + OVERRUN_MIN_S;
+  const isPaidByTime = !job?.fenPerPiece && !job?.isRemake;
+  const isOverrun = (workedS ?? 0) > (plannedS ?? Infinity) + OVERRUN_MIN_S;
+  const workedLabel = isPaidByTime && !isOverrun ? t('Paid time', '计费工时') : t('Time worked', '实际工时');
 
   function send(sent: typeof initial, requestId: string): Promise<unknown> {
     // A repeated attempt must be the same request, although the preview has moved on.
@@ -249,7 +279,7 @@ export function FinishDialog(props: TaskProps): ReactNode {
 
   return (
     <TaskDialog {...props} title={t('Finish this operation', '报完工')}>
-      {isOverrun && job && !job.fenPerPiece && !job.isRemake && <Overrun job={job} />}
+      {isOverrun && isPaidByTime && job && <Overrun job={job} />}
       <WriteForm
         form={form}
         initial={initial}
@@ -296,8 +326,12 @@ export function FinishDialog(props: TaskProps): ReactNode {
             <Place label={t('Then', '送往')} stop={task.todo.transfer.to} />
           </div>
         )}
-        {/* A doubt may state a time of its own, which can count from before the start. */}
-        <TimeTaken takenS={doubt && !values.startedAt ? undefined : takenS} plannedS={plannedS} />
+        <Facts
+          items={[
+            [workedLabel, workedS !== undefined && duration(workedS)],
+            [t('Planned, with setup', '计划工时（含调机）'), plannedS !== undefined && duration(plannedS)],
+          ]}
+        />
         {pay.fulfilment && <PayRule task={task} fulfilment={pay.fulfilment} />}
         <ReportPay pay={pay} isFinish />
         <ReportTimes isFinish isOpen={!assignmentOf(task)?.startedAtS} doubt={doubt} />
@@ -354,10 +388,11 @@ export function ScrapDialog(props: TaskProps): ReactNode {
   );
 }
 
-export type TaskAction = 'start' | 'progress' | 'finish' | 'scrap';
+export type TaskAction = 'start' | 'pause' | 'progress' | 'finish' | 'scrap';
 
 export const DIALOGS: Record<TaskAction, ComponentType<TaskProps>> = {
   start: StartDialog,
+  pause: PauseDialog,
   progress: ProgressDialog,
   finish: FinishDialog,
   scrap: ScrapDialog,

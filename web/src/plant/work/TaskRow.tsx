@@ -21,6 +21,7 @@ import { Fold } from '../../ui/Fold';
 import { Pill } from '../../ui/Pill';
 import { period } from '../common/period';
 import { useZone } from '../plants/chosen';
+import { ResumeButton } from './ResumeButton';
 import { SlotReports } from './SlotReports';
 import { stateOf } from './state';
 import type { TaskAction } from './TaskDialogs';
@@ -29,7 +30,9 @@ import {
   isInLeadTime,
   isProvisional,
   lateOf,
-  piecesSoFar,
+  pauseOf,
+  type Queue,
+  runningTask,
   startsFromOwnBlanks,
   type Task,
   titleOf,
@@ -39,12 +42,9 @@ const OrderSheet = lazy(() => import('../../own/orders/OrderSheet'));
 
 interface Props {
   task: Task;
-  pausesFor?: Task;
+  queue: Queue;
   /** It is the one to start now, as nothing runs on its machine. */
   isNext: boolean;
-  /** Overtaken work can be resumed only while nothing else runs. */
-  isMachineFree: boolean;
-  isMachineDown: boolean;
   now: number;
   onAction(action: TaskAction): void;
 }
@@ -126,7 +126,7 @@ function Terms({ task }: { task: Task }): ReactNode {
 function Count({ task }: { task: Task }): ReactNode {
   const t = useT();
   const { item } = task;
-  const done = piecesSoFar(task);
+  const done = item.piecesMade;
   const uncounted = item.own?.piecesUncounted ?? 0;
   const pieces = item.pieces + uncounted;
 
@@ -153,7 +153,7 @@ function JobActions({ todo }: { todo: Todo }): ReactNode {
   return <MoreActions subject={subject} actions={[...actions, ...more]} />;
 }
 
-function SlotRow({ task }: { task: Task }): ReactNode {
+function SlotRow({ task, queue }: Pick<Props, 'task' | 'queue'>): ReactNode {
   const [t, format, zone, { item, job }] = [useT(), useFormat(), useZone(), task];
   const from = format.time(item.startS, zone);
   return (
@@ -172,20 +172,21 @@ function SlotRow({ task }: { task: Task }): ReactNode {
         <div className="muted">{t(`Prepare from ${from}`, `${from} 开始准备`)}</div>
       </div>
       <div className="work-actions">
-        <SlotReports of={item} isInUse={item.running} />
+        <SlotReports of={item} isInUse={item.running} running={runningTask(queue)} />
         {task.todo && <JobActions todo={task.todo} />}
       </div>
     </li>
   );
 }
 
-export function TaskRow({ task, pausesFor, isNext, isMachineFree, isMachineDown, now, onAction }: Props): ReactNode {
+export function TaskRow({ task, queue, isNext, now, onAction }: Props): ReactNode {
   const [t, format, zone, names] = [useT(), useFormat(), useZone(), useCatalogue()];
   const { item, job } = task;
-  if (item.isSlot) return <SlotRow task={task} />;
+  if (item.isSlot) return <SlotRow task={task} queue={queue} />;
+  const pausesFor = pauseOf(task, queue);
   const [step, steps] = [item.operation + 1, job?.order?.route.length ?? '?'];
   const [setup, run, wait] = [item.setupS, item.runS, item.waitS].map((seconds) => format.duration(seconds));
-  const [tone, state] = stateOf(task, isMachineDown, now, t) ?? [];
+  const [tone, state] = stateOf(task, queue.machine.down, now, t) ?? [];
   const isPlanVoid = !isBegun(task) && item.endS < now && isInLeadTime(task, now);
   const outside = names.outsideStepName(item.outsideStep);
   const button = (action: TaskAction, label: string, isMain = false): ReactNode => (
@@ -205,7 +206,7 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, isMachineDown,
   return (
     <li
       aria-label={labelOf(task, t)}
-      className={`work-task ${item.overtaken ? 'overtaken' : item.running ? 'running' : ''}`}
+      className={`work-task ${item.overtaken ? 'overtaken' : item.paused ? 'paused' : item.running ? 'running' : ''}`}
     >
       <div className="work-what">
         <div className="row">
@@ -232,8 +233,8 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, isMachineDown,
         {item.overtaken && (
           <div>
             {t(
-              'Other work has started since. Finish this one, or resume it when the machine is free.',
-              '该设备已开始其他任务。请补报完工，或待设备空出后继续加工。',
+              'It was paused after all its planned time. Finish it if it is done, or resume it.',
+              '该任务暂停时已做满计划工时。如已做完，请补报完工；否则请继续加工。',
             )}
           </div>
         )}
@@ -253,9 +254,13 @@ export function TaskRow({ task, pausesFor, isNext, isMachineFree, isMachineDown,
         ) : isBegun(task) ? (
           <>
             {!item.own && button('scrap', t('Scrap', '报废'))}
-            {(!item.overtaken || isMachineFree) &&
-              button('progress', item.overtaken ? t('Resume', '继续加工') : t('Progress', '报进度'))}
-            {button('finish', t('Finish', '完工'), !task.todo?.isWaiting)}
+            {!(item.own && item.paused) && button('progress', t('Progress', '报进度'))}
+            {item.paused ? (
+              <ResumeButton task={task} queue={queue} isMain={isNext} onAsk={() => onAction('start')} />
+            ) : (
+              button('pause', t('Pause', '暂停'))
+            )}
+            {button('finish', t('Finish', '完工'), (item.running || item.overtaken) && !task.todo?.isWaiting)}
           </>
         ) : (
           <>

@@ -6,37 +6,45 @@ import { nowS } from '../../lib/clock';
 import { useOpenDialog } from '../../ui/DialogHost';
 import { useDispatchList, useMachines } from '../common/data';
 import { CountRequest } from './CountRequest';
+import { ResumeButton } from './ResumeButton';
 import { SlotReports } from './SlotReports';
 import { DIALOGS, type TaskAction } from './TaskDialogs';
-import { queuesOf, taskOf } from './tasks';
+import { type Queue, queuesOf, runningTask, taskOf } from './tasks';
+
+function useQueue({ job, machineId }: Todo): Queue | undefined {
+  const [machines, list] = [useMachines(job?.plantId).data, useDispatchList(job?.plantId).data];
+  return machines && list && queuesOf(machines, list).find(({ machine }) => machine.id === machineId);
+}
 
 function TodoDialog({ todo, action, onClose }: { todo: Todo; action: TaskAction; onClose(): void }): ReactNode {
-  const [machines, list] = [useMachines(todo.job?.plantId).data, useDispatchList(todo.job?.plantId).data];
-  const queue = machines && list && queuesOf(machines, list).find(({ machine }) => machine.id === todo.machineId);
   const Dialog = DIALOGS[action];
-  return <Dialog task={taskOf(todo)} queue={queue} onClose={onClose} />;
+  return <Dialog task={taskOf(todo)} queue={useQueue(todo)} onClose={onClose} />;
 }
 
 /** The dispatch list's reports, for a line of a to-do list. */
 export function TodoReports({ todo }: { todo: Todo }): ReactNode {
-  const [t, open] = [useT(), useOpenDialog()];
+  const [t, open, queue, task] = [useT(), useOpenDialog(), useQueue(todo), taskOf(todo)];
+  const running = runningTask(queue);
+  const ask = (action: TaskAction): void => open((close) => <TodoDialog todo={todo} action={action} onClose={close} />);
   const button = (action: TaskAction, label: string, isMain = false): ReactNode => (
-    <Button
-      type={isMain && !todo.isWaiting ? 'primary' : 'default'}
-      onClick={() => open((close) => <TodoDialog todo={todo} action={action} onClose={close} />)}
-    >
+    <Button type={isMain && !todo.isWaiting ? 'primary' : 'default'} onClick={() => ask(action)}>
       {label}
     </Button>
   );
-  if (todo.slot) return <SlotReports of={todo} isInUse={todo.kind === TodoKind.FINISH} />;
+  if (todo.slot) return <SlotReports of={todo} isInUse={todo.kind === TodoKind.FINISH} running={running} />;
   return todo.kind === TodoKind.START ? (
     <>
       {button('start', t('Start', '开工'), true)}
-      {taskOf(todo).item.startS < nowS() && button('finish', t('Already done', '补报完工'))}
+      {task.item.startS < nowS() && button('finish', t('Already done', '补报完工'))}
     </>
   ) : (
     <>
-      {button('finish', t('Finish', '完工'), true)}
+      {button('finish', t('Finish', '完工'), !task.item.paused)}
+      {task.item.paused ? (
+        <ResumeButton task={task} queue={queue} isMain={!running} onAsk={() => ask('start')} />
+      ) : (
+        button('pause', t('Pause', '暂停'))
+      )}
       {button('progress', t('Progress', '报进度'))}
       <CountRequest plantId={todo.job?.plantId ?? ''} machineId={todo.machineId} />
     </>

@@ -9,13 +9,16 @@ import { isTask, queuesOf, titleOf } from './tasks';
 
 const OFFER = create(TodoSchema, { job: { bookingId: 'offer', stage: JobStage.OFFERED, operations: [0] } });
 const PROVISIONAL = { notices: [DispatchNotice.PROVISIONAL] };
+const ASSUMED = { own: { isAssumed: true } };
 
 test.each([
   [{ a: { running: true }, b: {}, c: {} }, ['a', 'b']],
   [{ a: {}, b: {}, c: { canStartNow: true } }, ['a', 'c']],
   [{ offer: {}, a: {}, b: {}, c: {} }, ['a', 'b']],
   [{ a: PROVISIONAL, b: PROVISIONAL, c: {} }, ['a', 'c']],
-  [{ a: { running: true }, b: { running: true }, c: {}, d: {} }, ['a', 'b', 'c']],
+  [{ a: { running: true }, b: {}, c: {}, d: { paused: true } }, ['a', 'b', 'd']],
+  [{ a: { ...ASSUMED, running: true }, b: ASSUMED, c: {} }, ['a', 'b']],
+  [{ a: ASSUMED, b: ASSUMED, c: {} }, ['a', 'c']],
 ])('a queue of %j shows %j', (states, shown) => {
   const items = Object.entries(states).map(([bookingId, state], index) => ({
     ...state,

@@ -3,7 +3,7 @@
 import { rowsOf } from '../../fulfilment/delivery/todoGroups';
 import { isNotice } from '../../fulfilment/todos';
 import type { Todo } from '../../gen/millpool/v1/fulfilment_pb';
-import { isBegun, isReportable, isTask, type Queue, taskToStart } from './tasks';
+import { isBegun, isProvisional, isReportable, isTask, type Queue, taskToStart } from './tasks';
 
 export const LINES_AT_FIRST = 2;
 
@@ -15,11 +15,13 @@ export function nowAndNext(queue: Queue): Queue['entries'] {
   const toStart = taskToStart(queue);
 
   const ranked = new Set([
+    ...waiting.filter((task) => !isProvisional(task)).slice(0, 1),
     ...waiting.filter((task) => task === toStart),
     ...waiting.filter(isReportable).slice(0, 1),
     ...waiting,
   ]);
-  const next = [...ranked].slice(0, Math.max(1, LINES_AT_FIRST - begun.length));
+  const isRunning = begun.some(({ item }) => item.running);
+  const next = [...ranked].slice(0, LINES_AT_FIRST - Number(isRunning));
   const shown = [...begun, ...next];
 
   const last = queue.entries.findLastIndex((entry) => isTask(entry) && shown.includes(entry));

@@ -14,6 +14,8 @@ test.each([
   ['Can start now', { lateS: WEEK_S }, 1001n],
   ['7 days late', { lateS: WEEK_S }, 999n],
   ['Past its planned end', { running: true }, 0n],
+  ['Paused, 2 of 8 made', { paused: true, piecesMade: 2, pieces: 8, lateS: WEEK_S }, 0n],
+  ['Not reported as finished', { paused: true, overtaken: true }, 0n],
   ['Running', { running: true }, 1001n],
 ])('work whose planned time has passed is %s (%#)', (state, fields, finishByS) => {
   const item = create(DispatchItemSchema, { startS: 100n, endS: 200n, frozen: true, ...fields });

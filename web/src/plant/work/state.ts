@@ -37,6 +37,10 @@ export function stateOf(task: Task, isMachineDown: boolean, now: number, t: Tran
   if (item.own && item.running && isMachineDown) return ['bad', t('Stopped by a breakdown', '因停机中断')];
   if (hasNewDrawing(task)) return ['bad', t('New drawing', '图纸已升版')];
 
+  const { paused, piecesMade, pieces } = item;
+  if (paused)
+    return ['warning', t(`Paused, ${piecesMade} of ${pieces} made`, `已暂停，已做 ${piecesMade}/${pieces} 件`)];
+
   const lateS = lateOf(task, now);
   if (lateS > 0n) return ['bad', lateText(lateS, t)];
 

@@ -31,7 +31,7 @@ export function isTask(entry: Task | PlannedChangeover): entry is Task {
 }
 
 export function isBegun({ item }: Task): boolean {
-  return item.running || item.overtaken;
+  return item.running || item.paused;
 }
 
 /** Its job has not been offered to the plant yet, and may still move to another. */
@@ -72,19 +72,27 @@ export function taskToStart(queue: Queue): Task | undefined {
   return queue.entries.filter(isTask).find(({ item }) => item.canStartNow && !item.own?.isAssumed) ?? nextTask(queue);
 }
 
-/** The first task that is running or waits for a report of its start. */
+/** The first task that is running or is next in turn. A start that is only assumed holds up nothing. */
 export function nextTask({ entries }: Queue): Task | undefined {
-  return entries.filter(isTask).find(({ item }) => !item.overtaken && !item.own?.isAssumed);
+  return entries.filter(isTask).find((task) => !task.item.overtaken && !(task.item.own?.isAssumed && isBegun(task)));
+}
+
+/** The task that was reported to run on the machine. Any other start pauses it. */
+export function runningTask(queue: Queue | undefined): Task | undefined {
+  return queue?.entries.filter(isTask).find(({ item }) => item.running && !item.own?.isAssumed);
+}
+
+export function forbidsPauses(item: DispatchItem): boolean {
+  return !item.own && !item.splittable;
 }
 
 /** The pool work for which an own step must be interrupted. */
 export function pauseOf({ item: own }: Task, { entries }: Queue): Task | undefined {
-  return (
-    own.own &&
-    entries
-      .filter(isTask)
-      .find(({ item }) => !item.own && !item.overtaken && item.startS < own.endS && item.endS > own.startS)
-  );
+  if (!own.own || own.paused) return undefined;
+
+  return entries
+    .filter(isTask)
+    .find(({ item }) => !item.own && !item.overtaken && item.startS < own.endS && item.endS > own.startS);
 }
 
 export function titleOf({ item, job }: Task): string {
@@ -103,9 +111,10 @@ export function isSameOperation(a: OperationId, b: OperationId): boolean {
 export function taskOf(todo: Todo): Task {
   const { bookingId, operation, machineId, pieces, reference, part } = todo;
   const assignments = todo.job?.assignments;
-  const { startS, endS } = assignments?.find((assignment) => assignment.operation === operation) ?? {};
+  const { startS, endS, piecesGood, pausedAtS } = assignments?.find((one) => one.operation === operation) ?? {};
+  const progress = { piecesMade: piecesGood, paused: Boolean(pausedAtS) };
   return {
-    item: create(DispatchItemSchema, { bookingId, operation, machineId, pieces, startS, endS }),
+    item: create(DispatchItemSchema, { bookingId, operation, machineId, pieces, startS, endS, ...progress }),
     job: create(JobSchema, { order: { reference, details: { part } }, assignments }),
     todo,
     finishByS: todo.job?.finishByS,
@@ -114,11 +123,6 @@ export function taskOf(todo: Todo): Task {
 
 export function assignmentOf({ item, job }: Task): Assignment | undefined {
   return job?.assignments.find(({ operation }) => operation === item.operation);
-}
-
-/** The good pieces that were last reported. */
-export function piecesSoFar(task: Task): number {
-  return assignmentOf(task)?.piecesGood ?? 0;
 }
 
 export function isIdle({ machine, entries }: Queue): boolean {
@@ -136,17 +140,8 @@ export function awaitsReport({ entries }: Queue): boolean {
 /** A queue for every machine. Those that await a report come first, and idle ones last. */
 export function queuesOf(machines: Machine[], { list, jobs }: GetDispatchListResponse, todos: Todo[] = []): Queue[] {
   const jobsById = new Map(jobs.map((job) => [job.bookingId, job]));
-  const listed = list?.items ?? [];
-  // Own work is never overtaken: it pauses for pool work, or waits again.
-  const isPoolRun = ({ running, own }: DispatchItem): boolean => running && !own;
-  // The server moves overtaken work to its own list only later. Until then a machine has several running items.
-  const lastBegun = new Map(listed.filter(isPoolRun).map((item) => [item.machineId, item]));
-  const items = listed.map((item) => ({
-    ...item,
-    overtaken: isPoolRun(item) && lastBegun.get(item.machineId) !== item,
-  }));
   const plantJobs = todos.flatMap(({ job }) => (job && job.stage !== JobStage.ENDED ? [job] : []));
-  const tasks = [...(list?.overtaken ?? []), ...items].map((item) => {
+  const tasks = [...(list?.overtaken ?? []), ...(list?.items ?? [])].map((item) => {
     const plantJob = plantJobs.find(
       (job) => job.bookingId === item.bookingId && job.operations.includes(item.operation),
     );
@@ -162,7 +157,7 @@ export function queuesOf(machines: Machine[], { list, jobs }: GetDispatchListRes
   const rank = (entry: Task | PlannedChangeover): number => {
     if (!isTask(entry)) return Number(entry.window?.startS);
     if (entry.item.overtaken) return 0;
-    if (entry.item.running) return entry.item.own ? 2 : 1;
+    if (entry.item.running) return 1;
     return Number(entry.item.startS);
   };
   const queues = machines.map((machine) => ({
