@@ -323,6 +323,19 @@ impl Command {
         }
     }
 
+    /// Whether it places pool work where the planner has chosen. Any other command is a fact, to which the plan gives way.
+    pub(crate) fn is_choice(&self) -> bool {
+        match self.base() {
+            Command::Book { .. } | Command::Arrange { .. } | Command::CommitPlan { .. } => true,
+            Command::ExtendSlot(_) => true,
+            Command::Fulfil(command) => match &**command {
+                Fulfil::Act(_, layout) => !layout.lots.is_empty(),
+                other => matches!(other, Fulfil::BookSlot(_)),
+            },
+            _ => false,
+        }
+    }
+
     /// Whether it stores a plant.
     pub fn puts_plant(&self) -> bool {
         matches!(self, Command::PutPlant { .. } | Command::SavePlant(_))
@@ -389,7 +402,7 @@ pub struct Event {
 pub enum Happening {
     /// The machine's state changed.
     State(MachineState),
-    /// An operation began.
+    /// An operation began, or a paused one resumed.
     Started {
         /// The booking.
         booking: BookingId,
@@ -408,6 +421,17 @@ pub enum Happening {
         expected_end: i64,
         /// Of work that may pause while its machine is closed: how much is left, if anybody knows.
         left: Option<Left>,
+    },
+    /// An operation was taken off its machine before its end.
+    Paused {
+        /// The booking.
+        booking: BookingId,
+        /// Index in the route.
+        operation: u32,
+        /// Good pieces so far; 0 keeps the last count.
+        pieces_good: u32,
+        /// When it is expected to resume, seconds since the Unix epoch; 0 for as soon as the machine is free.
+        expected_until: i64,
     },
     /// An operation is done.
     Finished {
@@ -475,7 +499,9 @@ impl Happening {
     /// The lot that it is about.
     pub fn booking(&self) -> Option<BookingId> {
         match self {
-            Happening::Finished { booking, .. } | Happening::Scrapped { booking, .. } => Some(*booking),
+            Happening::Paused { booking, .. }
+            | Happening::Finished { booking, .. }
+            | Happening::Scrapped { booking, .. } => Some(*booking),
             _ => self.in_hand().map(|(booking, _)| booking),
         }
     }

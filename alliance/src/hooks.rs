@@ -13,7 +13,7 @@ use crate::capacity::registry::Role;
 use crate::command::{Caller, Move};
 use crate::command::{Command, Entry};
 use crate::fulfilment::PolicySwitches;
-use crate::ledger::{Account, Body, Dispute, Rates, Slot, Source, Totals};
+use crate::ledger::{Account, Body, Dispute, Rates, Slot, Source, Totals, Work};
 use crate::orders::agreement::AgreedRate;
 use crate::orders::agreement::Line;
 use crate::orders::booking::Booking;
@@ -24,6 +24,8 @@ use crate::people::Membership;
 use crate::schedule::assumptions::{Assumptions, Breakdowns};
 use crate::schedule::line::Station;
 use crate::shopfloor::remote::Session;
+use crate::shopfloor::usage::OwnTime;
+use crate::shopfloor::worked::Outages;
 use crate::state::State;
 use millpool_messages::Message;
 
@@ -282,6 +284,31 @@ impl State {
     /// Whether an own step was reported to start on a machine after a time.
     pub(crate) fn ask_own_step_started_after(&self, station: &Station, at: i64) -> bool {
         self.last_own_start(station) > Some(at)
+    }
+
+    /// When the own step that is reported to be running on a machine ends, if paused work waits for it.
+    pub(crate) fn ask_own_step_ends(&self, station: &Station) -> Option<i64> {
+        self.own_step_ends(station)
+    }
+
+    /// The last reported finish of own work on a machine.
+    pub(crate) fn ask_last_own_finish(&self, station: &Station) -> Option<i64> {
+        self.last_own_finish(station)
+    }
+
+    /// A machine's working time by its plant's own plan.
+    pub(crate) fn ask_own_shifts(&self, station: &Station) -> Option<Windows> {
+        self.own_shifts(station).cloned()
+    }
+
+    /// A machine's own time that its tallies do not have yet.
+    pub(crate) fn ask_uncounted_own_time(&self, machine: &MachineId) -> Option<OwnTime> {
+        self.uncounted_own_time(machine, self.now)
+    }
+
+    /// The breakdowns during an operation.
+    pub(crate) fn ask_outages(&self, lot: BookingId, operation: u32) -> Outages {
+        self.work(lot, operation).map(Work::all_outages).unwrap_or_default()
     }
 
     /// The wait after an operation, which an early return from an outside step shortens.

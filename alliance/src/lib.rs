@@ -14,7 +14,7 @@
 //! | 1 | `schedule` | machine schedules, placement rules, rescheduling, plan cost |
 //! | 1 | `overtime` | time that is staffed on demand, for a premium |
 //! | 1 | `supplies` | material, outside steps and delivery that plants provide |
-//! | 1 | `shopfloor` | progress reports, usage totals, offline plants, remote operation |
+//! | 1 | `shopfloor` | progress reports, pauses, worked time, usage totals, offline plants, remote operation |
 //! | 2 | `ledger` | charges, payments, disputes, month end, the records of the audit log |
 //! | 3 | `people` | people who sign in, buyer companies, tokens |
 //! | 4 | `fulfilment` | jobs, transfers, quality, to-do lists, timelines, event feeds, companies' settings |
@@ -75,7 +75,9 @@ pub use capacity::holidays;
 pub use capacity::{calendar, catalogue, import, lending, notice, offer, planning, registry, zone};
 pub use orders::reference_rules as references;
 pub use orders::{agreement, disturbance};
-pub use orders::{arrange, booking, details, eligibility, lots, nc_program, order, pieces, price, retention};
+pub use orders::{
+    arrange, booking, details, eligibility, lots, nc_program, order, pause, pieces, price, retention,
+};
 pub use replication::{idempotency, invariants};
 pub use schedule::forecast;
 pub use schedule::{cost, line, rescheduling, rules};

@@ -230,6 +230,10 @@ features! {
         MadeWorkKeepsTerms,
         /// A member is paid for its trip to the operation that loses a whole lot.
         LostLotsPayTrips,
+        /// Pool work can pause and resume, and a start of other work pauses it. Before, it counted as over.
+        JobPauses,
+        /// One function gives the time that an operation was worked, and tallies count own work.
+        WorkedTime,
     }
 }
 

@@ -54,6 +54,14 @@ impl Window {
     pub fn length(&self) -> i64 {
         self.end - self.start
     }
+
+    /// Its parts that lie in some sorted windows, to the second.
+    pub(crate) fn parts_in(self, windows: &[Window]) -> impl Iterator<Item = Window> {
+        let later = &windows[windows.partition_point(|window| window.end <= self.start)..];
+        let cut = move |window: &Window| Window::new(window.start.max(self.start), window.end.min(self.end));
+
+        later.iter().map(cut).take_while(|part| part.start < part.end)
+    }
 }
 
 /// A set of times: sorted, disjoint windows that do not touch, on whole ticks.
@@ -164,6 +172,21 @@ impl Windows {
             at = at.max(window.end);
         }
         at + left
+    }
+
+    /// When work of so many open seconds must start to end by `end`. Before the first window, all time counts.
+    pub(crate) fn go_back(&self, end: i64, work: i64) -> i64 {
+        let (mut at, mut left) = (end, work);
+
+        for window in self.0.iter().rev().filter(|window| window.start < end) {
+            if left == 0 {
+                break;
+            }
+            at = at.min(window.end);
+            let used = left.min(at - window.start);
+            (at, left) = (at - used, left - used);
+        }
+        at - left
     }
 
     /// What [`Windows::go_on`] has go on from `from` until `end`, seconds.

@@ -5,6 +5,7 @@ use crate::base::id::{MemberId, OfferId, PlantId};
 use crate::capacity::calendar::Calendar;
 use crate::capacity::offer::Offer;
 use crate::capacity::registry::{Member, Plant};
+use crate::capacity::zone::ZoneOffsets;
 use crate::state::Image;
 use std::sync::Arc;
 
@@ -14,5 +15,6 @@ tables! {
         plants: Table<PlantId, Arc<Plant>> = key(|row| row.id.clone()),
         offers: Table<OfferId, Arc<Offer>> = key(|row| row.id.clone()),
         calendars: Table<PlantId, Arc<Calendar>> = key(|row| row.plant.clone()),
+        plant_zones: Table<PlantId, ZoneOffsets> = pairs(),
     }
 }

@@ -72,6 +72,21 @@ impl ZoneOffsets {
         if reached < period.end + MARGIN_S { Err(outdated()) } else { Ok(()) }
     }
 
+    /// The same table without gaps, in which each offset holds until the next that is known.
+    pub(crate) fn for_all_time(&self) -> ZoneOffsets {
+        let mut spans = self.spans.clone();
+        spans.dedup_by_key(|(_, offset_s)| *offset_s);
+
+        let mut end = 2 * LATEST;
+        for (span, _) in spans.iter_mut().rev() {
+            span.end = std::mem::replace(&mut end, span.start);
+        }
+        if let Some((first, _)) = spans.first_mut() {
+            first.start = -LATEST;
+        }
+        ZoneOffsets { name: self.name.clone(), spans }
+    }
+
     /// The instant at which local clocks show `minute` minutes after the start of `day` (days since 1970-01-01). A time that
     /// a clock change skips is read with the offset before the change; one that occurs twice is its first occurrence.
     pub(crate) fn instant(&self, day: i64, minute: i64) -> i64 {

@@ -370,6 +370,7 @@ impl State {
         let (action, pieces) = match *what {
             Happening::Started { .. } => ("report-start", 0),
             Happening::Progress { pieces_good, .. } => ("report-progress", pieces_good),
+            Happening::Paused { pieces_good, .. } => ("report-pause", pieces_good),
             Happening::Finished { pieces_good, .. } => ("report-finish", pieces_good),
             Happening::Scrapped { pieces_scrapped, .. } => ("report-scrap", pieces_scrapped),
             Happening::Down { .. } => ("report-down", 0),

@@ -2,10 +2,11 @@
 
 use super::{Item, Promised, Source, Split, share};
 use crate::base::id::{MachineId, MemberId};
-use crate::base::window::{Window, Windows};
+use crate::base::window::{LATEST, Window, Windows};
 pub use crate::orders::amounts::Posted;
 use crate::orders::price::div_up;
 use crate::shopfloor::totals::DAY_S;
+use crate::shopfloor::worked::Outages;
 
 /// How long a closed booking's charges follow reports and corrections, seconds. After that, only a dispute changes them.
 pub const CORRECTABLE_S: i64 = 45 * DAY_S;
@@ -81,8 +82,10 @@ pub struct Work {
     pub rates: Option<Rates>,
     /// Start of a breakdown during it, seconds since the Unix epoch; 0 for none.
     pub down_since: i64,
-    /// Earlier breakdowns during it.
+    /// Earlier breakdowns during it that are not in `outages`, seconds.
     pub down_s: i64,
+    /// The breakdowns during it that are over. Since format 21, and never for a slot.
+    pub outages: Vec<Window>,
     /// Its agent reported a gap in telemetry.
     pub has_gap: bool,
     /// None until it is finished.
@@ -93,6 +96,21 @@ pub struct Work {
     pub trip: Charge,
     /// What its member pays for the earlier work on the pieces that it scrapped.
     pub scrap_credit: Option<Posted>,
+}
+
+impl Work {
+    /// Its breakdowns, the present one included.
+    pub(crate) fn all_outages(&self) -> Outages {
+        let present = (self.down_since != 0).then_some(Window::new(self.down_since, LATEST));
+
+        Outages { windows: self.outages.iter().copied().chain(present).collect(), earlier_s: self.down_s }
+    }
+
+    /// Forgets what happened during an earlier attempt.
+    pub(super) fn start_again(&mut self) {
+        (self.down_since, self.down_s, self.has_gap) = (0, 0, false);
+        self.outages.clear();
+    }
 }
 
 /// The trip to an operation that has not finished.

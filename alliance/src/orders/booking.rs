@@ -7,6 +7,7 @@ use crate::base::window::Window;
 use crate::capacity::commercial::CommercialTerms;
 use crate::orders::disturbance::DisturbanceCause;
 use crate::orders::order::Order;
+use crate::orders::pause::Pause;
 use crate::orders::price::{Carbon, Price};
 use millpool_messages::{Arg, Message, ToArg};
 use std::sync::Arc;
@@ -106,6 +107,8 @@ pub struct Step {
     pub listed_at: i64,
     /// When the plant's list lacked it last, as something before it had no place: to [`LATEST`] while it does.
     pub unlisted: Option<Window>,
+    /// Its pauses, the latest last. After one, `place` has the times of the rest, and the first changeover.
+    pub pauses: Vec<Pause>,
 }
 
 impl Step {
@@ -118,6 +121,7 @@ impl Step {
             left: Vec::new(),
             listed_at: 0,
             unlisted: None,
+            pauses: Vec::new(),
         }
     }
 
@@ -319,6 +323,11 @@ impl Booking {
         let steps = self.steps.iter().zip(0..);
         let running = steps.filter(|(step, _)| matches!(step.progress, Progress::Running { .. }));
         running.filter_map(|(step, operation)| Some((&step.place.as_ref()?.machine, operation)))
+    }
+
+    /// Those of them that are paused.
+    pub(crate) fn paused(&self) -> impl Iterator<Item = (&MachineId, u32)> {
+        self.in_work().filter(|(_, operation)| self.steps[*operation as usize].pause().is_some())
     }
 
     /// How late against the promise, seconds; 0 in time; None while a step has no place.

@@ -106,6 +106,12 @@ impl State {
 
     /// Ends a cancelled lot's running operations. Their pieces and time stay on record, to be paid.
     fn interrupt_running_work(&mut self, id: &BookingId) {
+        if let Some(lot) = self.bookings().get(id).cloned() {
+            for (machine, operation) in lot.paused() {
+                self.lift_rest(machine, id, operation);
+            }
+        }
+
         let Some(was) = self.bookings().get(id).filter(|lot| lot.in_work().next().is_some()).cloned() else {
             return;
         };

@@ -48,6 +48,8 @@ pub enum DisturbanceCause {
     NoGoodPiece,
     /// The pieces were lost.
     PiecesLost,
+    /// The plant paused a job.
+    JobPaused,
 }
 
 static MESSAGES: LazyLock<Vec<(DisturbanceCause, Message)>> = LazyLock::new(|| {
@@ -74,6 +76,7 @@ static MESSAGES: LazyLock<Vec<(DisturbanceCause, Message)>> = LazyLock::new(|| {
         MachineBack,
         NoGoodPiece,
         PiecesLost,
+        JobPaused,
     ]
     .map(|cause| (cause, cause.message()))
     .into()
@@ -120,6 +123,7 @@ impl DisturbanceCause {
             Self::MachineBack => msg!("disturbance-machine-back", "the machine came back"),
             Self::NoGoodPiece => msg!("disturbance-no-good-piece", "no piece was good"),
             Self::PiecesLost => msg!("disturbance-pieces-lost", "the pieces were lost"),
+            Self::JobPaused => msg!("disturbance-job-paused", "the plant paused a job"),
         }
     }
 

@@ -13,6 +13,7 @@ pub mod lots;
 pub mod nc_program;
 pub(crate) mod options;
 pub mod order;
+pub mod pause;
 pub mod pieces;
 pub mod price;
 pub mod reference_rules;

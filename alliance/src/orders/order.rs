@@ -46,7 +46,7 @@ pub struct Operation {
     pub setup_s: i64,
     /// Run time of one piece at speed 1000, seconds.
     pub run_s_per_piece: i64,
-    /// May pause while the machine is closed.
+    /// May pause, while the machine is closed or for other work.
     pub splittable: bool,
     /// With `splittable`: it pauses only during setup and between pieces.
     pub between_pieces: bool,

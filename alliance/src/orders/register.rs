@@ -85,6 +85,11 @@ impl State {
         begun.take_while(move |(on, ..)| on == machine).map(|(_, id, operation)| (id, operation))
     }
 
+    /// The paused operations, by machine.
+    pub(crate) fn paused_work(&self) -> impl Iterator<Item = &(MachineId, BookingId, u32)> {
+        self.orders.paused.keys()
+    }
+
     /// Makes [`Table::was`] return the bookings as they are now, so that a command is not blamed for earlier expiries.
     pub(crate) fn mark_bookings(&mut self) {
         self.orders.bookings.mark();
@@ -121,6 +126,7 @@ impl State {
 
     pub(crate) fn put_booking(&mut self, mut booking: Booking) {
         booking.revision = self.revision;
+        booking.steps.iter_mut().filter(|step| step.is_planned()).for_each(|step| step.pauses.clear());
         let id = booking.id;
         let old = self.bookings().get(&id).cloned();
         // Amendments and remakes keep the terms of the first booking.

@@ -23,6 +23,8 @@ tables! {
         references: Index<(u64, BookingId)>,
         holds: Index<(i64, BookingId)>,
         begun: Index<(MachineId, BookingId, u32)>,
+        /// Those of them that are paused.
+        paused: Index<(MachineId, BookingId, u32)>,
     }
 }
 
@@ -74,6 +76,15 @@ impl Tables {
         }
     }
 
+    fn index_paused(&mut self, old: Option<&Booking>, booking: &Booking) {
+        for (machine, operation) in old.into_iter().flat_map(Booking::paused) {
+            self.paused.take(&(machine.clone(), booking.id, operation));
+        }
+        for (machine, operation) in booking.paused() {
+            self.paused.add((machine.clone(), booking.id, operation));
+        }
+    }
+
     fn load_booking(&mut self, booking: Arc<Booking>) {
         self.index(None, &booking);
         self.bookings.put(booking.id, booking);
@@ -83,6 +94,7 @@ impl Tables {
     pub(super) fn index(&mut self, old: Option<&Booking>, booking: &Booking) {
         self.index_reference(old, booking);
         self.index_unplaced(old, booking);
+        self.index_paused(old, booking);
 
         let id = booking.id;
         let in_work = |b: &Booking| -> Vec<_> { b.in_work().map(|(on, k)| (on.clone(), id, k)).collect() };

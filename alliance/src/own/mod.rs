@@ -39,6 +39,7 @@ mod supply;
 mod tables;
 mod timing;
 mod tools;
+mod usage;
 mod vendors;
 mod view;
 

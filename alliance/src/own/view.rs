@@ -13,7 +13,8 @@ use crate::base::id::{BookingId, MachineId, MemberId};
 use crate::base::rounding::div_up;
 use crate::base::table::Table;
 use crate::base::window::{Window, Windows, ceil_tick, floor_tick};
-use crate::schedule::line::Station;
+use crate::orders::booking::Step;
+use crate::schedule::line::{Occupation, Phase, Station};
 use crate::state::State;
 use std::sync::Arc;
 
@@ -169,8 +170,13 @@ impl State {
         let now = floor_tick(self.now);
         let line = self.stations().was(machine).into_iter().flat_map(|station| &station.line);
 
-        line.map(move |work| Window::new(floor_tick(work.start), ceil_tick(work.end).min(now)))
-            .filter(|past| past.start < past.end)
+        let run = move |work: &Occupation| {
+            let step = work.operation().and_then(|(id, k)| self.bookings().get(&id)?.steps.get(k as usize));
+            let until = step.and_then(Step::pause).map_or(now, |pause| floor_tick(pause.since));
+            Window::new(floor_tick(work.start), ceil_tick(work.end).min(until))
+        };
+
+        line.filter(|work| work.phase != Phase::Paused).map(run).filter(|past| past.start < past.end)
     }
 
     pub(super) fn own_timing<'a>(&self, book: &'a Book, plan: &Plan) -> Timing<'a> {

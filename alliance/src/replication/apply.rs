@@ -89,8 +89,11 @@ impl State {
     /// Bookings numbered above `known` are new.
     fn run_passes(&mut self, entry: &Entry, known: u64) -> Result<(), Refusal> {
         let command = entry.command.base();
-        // 1. Let pool work wait for running own steps, return slots to their time, and reprice jobs on machines whose rates
-        // changed. Later passes use the new places and rates.
+        // 1. Plan the rests of paused work, let pool work wait for running own steps, return slots to their time, and reprice
+        // jobs on machines whose rates changed. Later passes use the new places and rates.
+        if !command.is_choice() && !matches!(command, Command::OwnEdit(_)) {
+            self.plan_rests(command);
+        }
         self.finish_running_own_steps(&entry.command);
         self.return_slots();
         self.reprice_changed_rates(command);
@@ -134,6 +137,7 @@ impl State {
                 self.expire_travellers();
                 self.expire_enquiries();
                 self.extend_overdue_work();
+                self.count_settled_own_time();
                 Ok(Reply::Done)
             }
             Command::Fulfil(command) => self.fulfil(caller, *command),
@@ -226,6 +230,7 @@ impl State {
             self.next_expiry(),
             self.shopfloor.next_timeout(),
             self.next_overdue(),
+            self.next_resumption(),
             self.next_forgetting(),
             self.fulfilment.next_timeout(),
             self.parts.next_timeout(),

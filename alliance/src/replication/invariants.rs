@@ -168,6 +168,12 @@ fn check_line(state: &State, station: &Station, found: &mut Vec<String>) {
                     "{id}: operation {operation} of {booking} stands here and does not know it"
                 ));
             }
+            let is_its_rest = place.is_some_and(|place| (place.start, place.end) == (o.start, o.end));
+            if step.is_some_and(|step| step.pause().is_some()) != (o.phase == Phase::Paused)
+                || o.phase == Phase::Paused && !is_its_rest
+            {
+                found.push(format!("{id}: operation {operation} of {booking} disagrees about its pause"));
+            }
         }
         family = Some(&o.family);
     }

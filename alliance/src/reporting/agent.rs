@@ -81,7 +81,15 @@ impl State {
         if events.iter().any(|event| event.what.is_of_own_order()) {
             self.require(Feature::OwnWork, "own work")?;
         }
+        events.iter().try_for_each(|event| self.check_pause_format(&event.what))?;
         Ok(())
+    }
+
+    pub(super) fn check_pause_format(&self, what: &Happening) -> Result<(), Refusal> {
+        match what {
+            Happening::Paused { .. } => self.require(Feature::JobPauses, "a pause"),
+            _ => Ok(()),
+        }
     }
 }
 

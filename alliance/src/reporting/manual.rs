@@ -6,7 +6,7 @@ use crate::base::refusal::{Reason, Refusal, within};
 use crate::base::window::TICK_S;
 use crate::command::{Caller, Event, Happening, Reply};
 use crate::fulfilment::{DatedReport, check_time, milestone};
-use crate::orders::booking::{Booking, Progress};
+use crate::orders::booking::{Booking, Progress, Step};
 use crate::state::State;
 use millpool_messages::msg;
 
@@ -56,8 +56,23 @@ impl State {
             earliest = earliest.max(self.booking(&id)?.steps[k as usize].started_at().unwrap_or(0));
         }
 
-        check_time("at_s", event.at, earliest, self.now)?;
+        check_time("at_s", event.at, earliest.max(self.last_change_before(&event)), self.now)?;
         self.report_event(caller, event, is_confirmed).map(drop)
+    }
+
+    /// The start that a pause follows, or the pause that a resumption ends; otherwise 0.
+    fn last_change_before(&self, event: &Event) -> i64 {
+        let step = |id, k: u32| Some(&self.known_to(&event.machine, &id, k).ok()?.steps[k as usize]);
+        let at = match event.what {
+            Happening::Paused { booking, operation, .. } => {
+                step(booking, operation).and_then(Step::run_started_at)
+            }
+            Happening::Started { booking, operation } => {
+                step(booking, operation).and_then(Step::pause).map(|pause| pause.since)
+            }
+            _ => None,
+        };
+        at.unwrap_or(0)
     }
 
     fn report_event(
@@ -67,6 +82,7 @@ impl State {
         is_confirmed: bool,
     ) -> Result<Reply, Refusal> {
         self.require(Feature::ManualReports, "a manual report")?;
+        self.check_pause_format(&what)?;
         let plant = self.station(&machine)?.machine.plant.clone();
         self.owns_plant(caller, &plant, "machine_id", &machine)?;
 
@@ -111,6 +127,10 @@ impl State {
             Happening::Progress { booking, operation, pieces_good, expected_end, .. } => {
                 future("progress.expected_end_s", *expected_end)?;
                 within("progress.pieces_good", (*pieces_good).into(), 0, pieces(booking, operation)?)
+            }
+            Happening::Paused { booking, operation, pieces_good, expected_until } => {
+                future("paused.resumes_at_s", *expected_until)?;
+                within("paused.pieces_good", (*pieces_good).into(), 0, pieces(booking, operation)?)
             }
             Happening::Scrapped { booking, operation, pieces_scrapped, .. } => {
                 within("scrapped.pieces_scrapped", (*pieces_scrapped).into(), 1, pieces(booking, operation)?)

@@ -68,6 +68,15 @@ pub enum Phase {
     Running,
     /// Over, kept until its end has passed.
     Done,
+    /// The rest of paused work. It is never displaced, and `work_s` includes its second setup.
+    Paused,
+}
+
+impl Phase {
+    /// Whether its time on the machine has begun.
+    pub fn has_begun(self) -> bool {
+        matches!(self, Phase::Running | Phase::Done)
+    }
 }
 
 /// A stretch of a machine's time. Times in seconds since the Unix epoch.
@@ -517,19 +526,20 @@ impl Station {
         let mut at = 0;
         // What starts later is not over.
         while self.line.get(at).is_some_and(|o| o.start <= now) {
-            let begun_after = || self.line[at + 1..].iter().any(|o| o.phase != Phase::Planned);
+            let begun_after = || self.line[at + 1..].iter().any(|o| o.phase.has_begun());
             let over = self.line[at].end <= now
                 && match self.line[at].phase {
                     Phase::Done => true,
                     Phase::Planned => self.line[at].purpose == Use::Tooling && self.line[at].is_settled(),
                     Phase::Running => begun_after(),
+                    Phase::Paused => false,
                 };
             let window = self.line[at].window();
             let overlapped = || {
                 let mut planned = self.line.iter().enumerate().filter(|(_, o)| o.phase == Phase::Planned);
                 planned.any(|(k, o)| k != at && o.window().overlaps(&window))
             };
-            let counted_on = at > 0 && self.line.get(at + 1).is_none_or(|next| next.phase == Phase::Planned);
+            let counted_on = at > 0 && self.line.get(at + 1).is_none_or(|next| !next.phase.has_begun());
             if !over || counted_on || overlapped() {
                 at += 1;
                 continue;

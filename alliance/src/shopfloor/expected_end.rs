@@ -1,10 +1,12 @@
 //! The end of running pool work follows its piece count and the clock. Since format 19.
 
 use super::pace::{OVERDUE_S, Pace};
+use super::worked::Cutoff;
+use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::base::window::{ceil_tick, floor_tick};
 use crate::command::{Event, Happening};
-use crate::orders::booking::{DisturbanceKind, Progress};
+use crate::orders::booking::{Booking, DisturbanceKind, Progress};
 use crate::orders::disturbance::DisturbanceCause;
 use crate::orders::order::OPERATION_MAX_S;
 use crate::orders::price;
@@ -114,7 +116,7 @@ impl State {
     /// The operation that a working machine has started last, unless it is finished or ends by the clock.
     fn running_work<'a>(&self, station: &'a Station) -> Option<&'a Occupation> {
         let due = station.line.iter().take_while(|work| work.start <= self.now);
-        let last = due.filter(|work| work.phase != Phase::Planned).last()?;
+        let last = due.filter(|work| work.phase.has_begun()).last()?;
         let (id, _) = last.operation().filter(|_| last.phase == Phase::Running)?;
 
         let is_down = station.down.as_ref().is_some_and(|down| self.now < down.until);
@@ -151,26 +153,40 @@ impl State {
 
     fn pace_of(&self, station: &Station, work: &Occupation, at: i64) -> Option<Pace> {
         let (id, operation) = work.operation()?;
-        let lot = self.bookings().get(&id)?;
-        let planned = lot.order.planned(operation as usize);
-        let whole = price::reckon(&planned, lot.order.quantity, &station.machine);
-        let pieces = lot.pieces_for(operation).max(1);
+        let (lot, k) = (self.bookings().get(&id)?, operation as usize);
+        let worked_s = match self.has(Feature::WorkedTime) {
+            true => self.worked_s(lot, k, Cutoff::count(at)),
+            false => self.open_time_worked_s(station, lot, work, at),
+        };
 
-        let is_last = operation as usize + 1 == lot.steps.len();
+        let pace = self.step_pace(station, lot, k, worked_s);
+        Some(Pace {
+            has_waited: pace.has_waited || self.ask_own_step_started_after(station, work.start),
+            named_before_s: time_until(station, at, self.named_end(id, operation).min(work.end)),
+            ..pace
+        })
+    }
+
+    /// An operation against its plan, after it was worked for so long.
+    pub(super) fn step_pace(&self, station: &Station, lot: &Booking, k: usize, worked_s: i64) -> Pace {
+        let planned = lot.order.planned(k);
+        let whole = price::reckon(&planned, lot.order.quantity, &station.machine);
+        let pieces = lot.pieces_for(k as u32).max(1);
+        let changeover_s = lot.steps[k].place.as_ref().map_or(0, |place| place.changeover_s);
+
+        let is_last = k + 1 == lot.steps.len();
         let awaits_approval =
             is_last && lot.order.options.as_ref().is_some_and(|options| options.first_article);
 
-        // A breakdown has added its length to the occupation's work.
-        let down_s = (work.work_s - whole.work_s).max(0);
-        Some(Pace {
-            setup_s: work.changeover_s + whole.work_s - whole.run_s,
+        Pace {
+            setup_s: changeover_s + whole.work_s - whole.run_s,
             run_s: price::reckon(&planned, pieces, &station.machine).run_s,
             pieces,
-            worked_s: (station.open.work_between(work.start, at) - down_s).max(0),
+            worked_s,
             per_cycle: 1,
-            has_waited: awaits_approval || self.ask_own_step_started_after(station, work.start),
-            named_before_s: time_until(station, at, self.named_end(id, operation).min(work.end)),
-        })
+            has_waited: awaits_approval,
+            named_before_s: 0,
+        }
     }
 
     fn end_after(&self, station: &Station, work: &Occupation, at: i64, left_s: i64) -> i64 {
@@ -180,7 +196,7 @@ impl State {
 }
 
 /// The time to work until a named end. One after closing time says that the machinist stays on.
-fn time_until(station: &Station, at: i64, end: i64) -> i64 {
+pub(super) fn time_until(station: &Station, at: i64, end: i64) -> i64 {
     let closes_at = station.open.between(at, end).last().map_or(at, |open| open.end);
 
     station.open.between(at, end).map(|open| open.length()).sum::<i64>() + (end - closes_at).max(0)

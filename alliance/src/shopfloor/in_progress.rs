@@ -1,7 +1,6 @@
 //! Operations in progress: expected ends and interruptions.
 //!
-//! What is in hand occupies its machine until it is reported to have ended, however long it was to take. Where other work was
-//! begun after it, it has ended by then, and its plant still has to say how; or it is taken up again later.
+//! Running work occupies its machine until it is reported to have ended or paused, however long it was planned to take.
 
 use crate::base::id::BookingId;
 use crate::base::window::{STAYS_S, TICK_S, ceil_tick, floor_tick};
@@ -47,18 +46,16 @@ impl State {
         }
     }
 
-    /// The place of an operation in hand, unless other work was begun after it on its machine: then it has
-    /// ended, and its end was never reported.
+    /// The place of a started operation, unless it is paused or other work was begun after it on its machine.
     pub(crate) fn last_in_hand(&self, id: &BookingId, operation: u32) -> Option<Place> {
         let step = self.bookings().get(id)?.steps.get(operation as usize)?;
         let (Progress::Running { .. }, Some(place)) = (&step.progress, &step.place) else { return None };
         let line = &self.stations().get(&place.machine)?.line;
-        let at = line.iter().position(|o| o.is_of(id, operation))?;
-        line[at + 1..].iter().all(|o| o.phase == Phase::Planned).then(|| place.clone())
+        let at = line.iter().position(|o| o.is_of(id, operation) && o.phase != Phase::Paused)?;
+        line[at + 1..].iter().all(|o| !o.phase.has_begun()).then(|| place.clone())
     }
 
-    /// Work in hand that a machine's line has no more, as it stood there: other work was begun after it, and nobody has told
-    /// how it ended. Its plant still can.
+    /// Started work that has no time on a machine's line, because it may lack only the report of its finish.
     pub fn overtaken<'a>(&'a self, station: &'a Station) -> impl Iterator<Item = Occupation> + 'a {
         let begun =
             self.running_on(station.id()).filter(|(id, operation)| station.find(id, **operation).is_none());

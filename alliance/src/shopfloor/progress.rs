@@ -12,6 +12,7 @@ use crate::orders::price::{self, Reckoned};
 use crate::schedule::line::{Down, MachineState, Occupation, Phase, Station, Use};
 use crate::schedule::rescheduling::Cause;
 use crate::shopfloor::agent::Agent;
+use crate::shopfloor::pauses::PauseReport;
 use crate::state::State;
 use millpool_messages::{Message, msg};
 use std::collections::BTreeSet;
@@ -111,12 +112,29 @@ impl State {
             Happening::Operated { session, nonce, outcome, taken_back } => {
                 self.operated(plant, session, *nonce, outcome, *taken_back)
             }
+            Happening::Started { booking, operation } if self.can_resume(booking, *operation) => {
+                let cause = cause(DisturbanceKind::Overrun, DisturbanceCause::JobPaused.message());
+                self.resume(booking, *operation, at, &cause)
+            }
             Happening::Started { booking, operation } => {
                 let cause = cause(DisturbanceKind::LatePart, DisturbanceCause::LateStart.message());
                 self.record_start(booking, *operation, at, &cause)
             }
+            Happening::Paused { booking, operation, pieces_good, expected_until } => {
+                let cause = cause(DisturbanceKind::Overrun, DisturbanceCause::JobPaused.message());
+                let report = PauseReport { at, pieces_good: *pieces_good, expected_until: *expected_until };
+                self.record_pause(booking, *operation, report, &cause)
+            }
             Happening::Progress { booking, operation, pieces_good, expected_end, left } => {
                 let cause = cause(DisturbanceKind::Overrun, DisturbanceCause::Overrun.message());
+                if self.is_paused(booking, *operation) {
+                    let report = PauseReport { at, pieces_good: *pieces_good, expected_until: 0 };
+                    self.record_progress_in_pause(booking, *operation, report, *expected_end > 0, &cause)?;
+                }
+                if self.is_paused(booking, *operation) {
+                    return Ok(());
+                }
+
                 let station = self.station(machine)?;
                 let end_of_rest = left.map_or(0, |left| {
                     let work_s = left.work_s.clamp(0, crate::orders::order::OPERATION_MAX_S);
@@ -252,7 +270,7 @@ impl State {
         operation: u32,
         at: i64,
     ) -> Result<BTreeSet<MachineId>, Refusal> {
-        let (mut booking, k) = self.step(machine, id, operation)?;
+        let (booking, k) = self.step(machine, id, operation)?;
         if !booking.steps[k].is_planned() {
             return Err(Refusal::new(
                 Reason::WrongStatus,
@@ -265,6 +283,10 @@ impl State {
             ));
         }
         let at = self.plausible(at, booking.created_at);
+        self.pause_running_work(machine, at);
+        // That may have been another operation of this lot.
+        let mut booking = Booking::clone(self.booking(id)?);
+
         let mut machines = BTreeSet::from([machine.clone()]);
         let occupation = self.occupation_as_begun(&booking, k, machine, at)?;
         if let Some(place) = booking.steps[k].place.take() {
@@ -320,7 +342,7 @@ impl State {
         self.edit_station(machine, |station| {
             for other in &mut station.line {
                 let is_tie = ends_ties && other.phase == Phase::Running && other.start == occupation.start;
-                if is_tie || (other.phase != Phase::Planned && other.start < occupation.start) {
+                if is_tie || (other.phase.has_begun() && other.start < occupation.start) {
                     other.end = other.end.min(occupation.start);
                 }
             }
@@ -395,6 +417,12 @@ impl State {
             ));
         }
         let at = self.plausible(at, booking.steps[k].started_at().unwrap_or(booking.created_at));
+        if let Progress::Finished { pieces_good, .. } = done
+            && self.is_paused(id, operation)
+        {
+            self.end_pause_by_finish(id, operation, i64::from(pieces_good) + i64::from(scrapped), at, cause)?;
+        }
+
         let mut machines = BTreeSet::new();
         if booking.steps[k].is_planned() {
             self.are_there_still(&cause.machine, &booking, operation, at)?;
@@ -485,7 +513,7 @@ impl State {
             |o: &Occupation| o.phase == Phase::Running && !slots.iter().any(|slot| o.is_of(&slot.id, 0));
         self.edit_station(machine, |s| {
             let expected = s.down.as_ref().map_or(now, |d| d.until.max(now));
-            let last = s.line.iter_mut().rfind(|o| o.phase != Phase::Planned);
+            let last = s.line.iter_mut().rfind(|o| o.phase.has_begun());
             if let Some(last) = last.filter(|o| down.is_some() && waits(o)) {
                 // It waits, too, where it should be over by now: nobody has told that it is.
                 last.end = last.end.max(now + TICK_S);

@@ -112,6 +112,7 @@ impl State {
     /// The time of an operation that comes to nothing is spent, and its machine stays set up for it.
     pub(crate) fn spend(&mut self, machine: &MachineId, id: &BookingId, operation: u32) {
         let until = ceil_tick(self.now);
+        self.lift_rest(machine, id, operation);
         self.edit_occupation(machine, id, operation, |spent| {
             spent.end = spent.end.min(until).max(spent.start);
             spent.phase = Phase::Done;

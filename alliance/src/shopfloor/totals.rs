@@ -94,6 +94,10 @@ pub struct UsageTotals {
     pub energy_modelled_wh: i64,
     /// Emissions of that energy, g CO2e, by the grid factor that the policy had when each ended.
     pub carbon_g: i64,
+    /// Working time in which the plant's own orders ran, seconds. Since format 21.
+    pub own_s: i64,
+    /// Working time for own orders that was not lent, seconds. Since format 21.
+    pub unlent_s: i64,
 }
 
 impl UsageTotals {
@@ -183,6 +187,8 @@ impl AddAssign<&UsageTotals> for UsageTotals {
             (&mut self.energy_measured_wh, other.energy_measured_wh),
             (&mut self.energy_modelled_wh, other.energy_modelled_wh),
             (&mut self.carbon_g, other.carbon_g),
+            (&mut self.own_s, other.own_s),
+            (&mut self.unlent_s, other.unlent_s),
         ] {
             // What turned out to be lost is taken from where it counted as good, unless that is known no more.
             *mine = mine.saturating_add(its).clamp(0, COUNT_MAX);

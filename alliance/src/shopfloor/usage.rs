@@ -11,6 +11,9 @@
 mod rules;
 
 mod hands;
+mod own_time;
+
+pub(crate) use own_time::OwnTime;
 
 use crate::base::id::{BookingId, MachineId};
 use crate::base::window::Window;
@@ -70,11 +73,13 @@ pub struct UsageTracker {
     pub lent: Arc<[Window]>,
     /// What was counted last, without a gap up to `until`, by time. Format 14 does not remember it.
     pub lately: Arc<[Stretch]>,
+    /// Up to when its own work is counted, seconds since the Unix epoch. Since format 21.
+    pub own_until: i64,
 }
 
 impl UsageTracker {
     /// Since when it is known to the second what the machine did.
-    fn remembers_from(&self) -> i64 {
+    pub(super) fn remembers_from(&self) -> i64 {
         self.lately.first().map_or(self.until, |first| first.since)
     }
 
@@ -125,4 +130,16 @@ fn remembered(mut lately: Vec<Stretch>) -> Arc<[Stretch]> {
 fn between(windows: &[Window], from: i64, until: i64) -> impl Iterator<Item = Window> {
     let cut = move |w: &Window| Window::new(w.start.max(from), w.end.min(until));
     windows.iter().map(cut).filter(|w| w.start < w.end)
+}
+
+/// Sorted windows, those that touch as one: what was lent until now and is lent from now on has no seam.
+pub(super) fn joined(windows: impl Iterator<Item = Window>) -> Vec<Window> {
+    let mut all: Vec<Window> = Vec::new();
+    for window in windows {
+        match all.last_mut() {
+            Some(last) if window.start <= last.end => last.end = last.end.max(window.end),
+            _ => all.push(window),
+        }
+    }
+    all
 }

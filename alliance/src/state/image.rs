@@ -7,6 +7,7 @@ use crate::capacity::calendar::Calendar;
 use crate::capacity::catalogue::Catalogue;
 use crate::capacity::offer::Offer;
 use crate::capacity::registry::{Member, Plant, Policy, Principal};
+use crate::capacity::zone::ZoneOffsets;
 use crate::documents::Document;
 use crate::fulfilment::FulfilmentImage;
 use crate::learning::LearningImage;
@@ -78,6 +79,8 @@ pub struct Image {
     pub silences: Vec<(PlantId, i64)>,
     /// Plant calendars.
     pub calendars: Vec<Arc<Calendar>>,
+    /// Their time zones.
+    pub plant_zones: Vec<(PlantId, ZoneOffsets)>,
     /// People who sign in.
     pub people: Vec<Arc<Person>>,
     /// Buyer companies.

@@ -186,7 +186,7 @@ impl Scenario {
         for wish in wishes(alliance, 1 + left_s as usize / 3600) {
             let at = floor_tick(random.random_range(self.period.start..self.period.end));
             // With a start of 0, the order is released on arrival.
-            let mut order = booking::read_order(wish.order(0, at))?;
+            let mut order = booking::read_client_order(wish.order(0, at))?;
             order.deadline.get_or_insert(order.due + PATIENCE_S);
             left_s -= order_standard_s(&order);
             self.orders.push((at, Arc::new(order)));

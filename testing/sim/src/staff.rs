@@ -151,7 +151,7 @@ impl Staff {
         Some(())
     }
 
-    /// Reports the next start or finish, as a plant without an agent does.
+    /// Reports the next start, pause or finish, as a plant without an agent does.
     async fn report(&mut self, booking: &v1::Fulfilment) -> Option<()> {
         let mut work = booking
             .jobs
@@ -161,8 +161,11 @@ impl Staff {
         // Some reports come out of order.
         let (job, at) = work.nth(self.random.random_bool(0.1).into())?;
         let (booking_id, operation) = (job.booking_id.clone(), at.operation);
-        let report = Some(if at.state() == OperationState::Planned && self.random.random_bool(0.7) {
+        let is_waiting = at.state() == OperationState::Planned || at.paused_at_s != 0;
+        let report = Some(if is_waiting && self.random.random_bool(0.7) {
             Report::Started(v1::OperationStarted { booking_id, operation })
+        } else if !is_waiting && self.random.random_bool(0.3) {
+            Report::Paused(v1::OperationPaused { booking_id, operation, ..Default::default() })
         } else {
             let pieces_scrapped = self.random.random_bool(0.1).into();
             let pieces_good = job.pieces_arriving.saturating_sub(pieces_scrapped);

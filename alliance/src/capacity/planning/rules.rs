@@ -30,6 +30,22 @@ impl State {
             .unwrap_or_else(|| Arc::new(Calendar::empty(plant.clone())))
     }
 
+    /// The time of a plant's shifts during a period; empty if it has stated none.
+    pub(crate) fn plant_shifts(&self, plant: &PlantId, period: Window) -> Windows {
+        let calendar = self.calendar(plant);
+        let zone = self.capacity.plant_zones.get(plant);
+
+        zone.and_then(|zone| calendar.windows(&calendar.shifts, period, zone).ok()).unwrap_or_default()
+    }
+
+    /// Keeps a plant's offsets, so that its shifts are known to commands that bring none.
+    fn note_zone(&mut self, plant: &PlantId, zone: &ZoneOffsets) {
+        let zone = zone.for_all_time();
+        if self.has(Feature::WorkedTime) && self.capacity.plant_zones.get(plant) != Some(&zone) {
+            self.capacity.plant_zones.put(plant.clone(), zone);
+        }
+    }
+
     /// The plants whose calendars this entry has changed.
     pub(crate) fn changed_calendars(&self) -> impl Iterator<Item = &PlantId> {
         self.capacity.calendars.changed().map(|(plant, ..)| plant)
@@ -103,6 +119,7 @@ impl State {
         let plant = self.station(&offer.machine)?.machine.plant.clone();
         self.owns_plant(caller, &plant, "offer.machine_id", &offer.machine)?;
         let calendar = self.own_calendar(caller, ("plant_id", &plant), zone)?;
+        self.note_zone(&plant, zone);
         offer.open = Windows::default();
         if offer.standing {
             offer.from = offer.from.max(floor_tick(self.now));
@@ -127,6 +144,7 @@ impl State {
         if old.revision != expected {
             return Err(lending::mismatch("calendar", old.revision, expected));
         }
+        self.note_zone(&calendar.plant, zone);
         let reason = DisturbanceCause::CalendarChanged.message();
         self.store_calendar(calendar, zone, reason)
     }
@@ -158,6 +176,7 @@ impl State {
     /// Adds time after each standing offer's present end, and changes nothing before it: rolling displaces no work.
     fn roll(&mut self, caller: &Caller, plant: &PlantId, zone: &ZoneOffsets) -> Result<Planned, Refusal> {
         let calendar = self.own_calendar(caller, ("plant_id", plant), zone)?;
+        self.note_zone(plant, zone);
         let mut machines = BTreeSet::new();
         for old in self.shift_offers(plant) {
             let until = old.reach(self.now);

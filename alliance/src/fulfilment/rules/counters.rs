@@ -7,6 +7,7 @@ use crate::orders::disturbance::DisturbanceCause;
 use crate::orders::order::{OPERATION_MAX_S, Operation};
 use crate::orders::price::div_up;
 use crate::schedule::line::Occupation;
+use crate::shopfloor::worked::Cutoff;
 
 const ONE_OFF_MAX_FEN: i64 = 1_000_000_000;
 /// A reported overrun becomes a counter from this share of the run time on, basis points.
@@ -154,13 +155,14 @@ impl State {
         let place = step.place.as_ref()?;
         let station = self.stations().get(&place.machine)?;
         self.work(id, k).filter(|work| {
-            work.down_since == 0 && work.down_s == 0 && self.fixed_work_fen(lot, k as usize, work).is_none()
+            let is_unbroken = work.down_since == 0 && work.down_s == 0 && work.outages.is_empty();
+            is_unbroken && step.pauses.is_empty() && self.fixed_work_fen(lot, k as usize, work).is_none()
         })?;
         let worked_s = |until: i64| {
-            let all_s = if operation.splittable {
-                station.open.work_between(started_at, until)
-            } else {
-                until - started_at
+            let all_s = match self.has(Feature::WorkedTime) {
+                true if until == self.now => self.worked_so_far_s(lot, k as usize),
+                true => self.worked_s(lot, k as usize, Cutoff::finish(until, lot.order.quantity, true)),
+                false => self.elapsed_s(station, operation.splittable, started_at, until),
             };
             all_s - operation.setup_s - place.changeover_s
         };
@@ -194,6 +196,19 @@ impl State {
             vec![OperationTimes { operation: k, setup_s, run_ms_per_piece: piece_ms.try_into().ok()? }];
         let act = Act { times, ..Act::new(id, Action::Counter, t.jobs[j].id) };
         self.counter(t, j, &act).ok()
+    }
+
+    /// How much longer an operation takes on its machine by a lot's new times.
+    fn added_work_s(&self, was: &Booking, lot: &Booking, k: u32) -> i64 {
+        let station =
+            lot.steps[k as usize].place.as_ref().and_then(|place| self.stations().get(&place.machine));
+
+        station.map_or(0, |station| {
+            let work_s = |lot: &Booking| {
+                price::reckon(&lot.order.route[k as usize], lot.order.quantity, &station.machine).work_s
+            };
+            work_s(lot) - work_s(was)
+        })
     }
 
     /// The part of a lot's maximum price that its plants do not need, as after a move to a cheaper one.
@@ -256,6 +271,9 @@ impl State {
         self.put_booking(lot.clone());
 
         for k in times.iter().map(|times| times.operation) {
+            let added_s = self.added_work_s(&was, &lot, k);
+            self.prolong_paused_work(&id, k, added_s);
+
             let Some(place) = self.last_in_hand(&id, k) else { continue };
             let station = self.station(&place.machine)?;
             let agreed = Occupation::of(
@@ -265,9 +283,13 @@ impl State {
                 &station.machine,
                 place.start,
             );
-            let end = self
-                .expected_end(station, &Occupation { changeover_s: place.changeover_s, ..agreed })
-                .max(place.end);
+            // After a pause, its place has only the rest.
+            let rest = station.find(&id, k).map(|at| station.line[at]);
+            let work = match rest.filter(|_| !lot.steps[k as usize].pauses.is_empty()) {
+                Some(rest) => Occupation { work_s: rest.work_s + added_s.max(0), ..rest },
+                None => Occupation { changeover_s: place.changeover_s, ..agreed },
+            };
+            let end = self.expected_end(station, &work).max(place.end);
             let cause = Cause {
                 kind: DisturbanceKind::Overrun,
                 machine: place.machine.clone(),

@@ -49,6 +49,9 @@ impl State {
 
         self.dispatch_event(before, plant, event)?;
         self.count(before, event);
+        if let Happening::Started { booking, operation } = event.what {
+            self.pause_if_overtaken(&booking, operation);
+        }
         self.record_count_source(event, source);
         self.meter(before, event);
         self.note_pool_occupant(before, event);

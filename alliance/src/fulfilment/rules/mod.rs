@@ -19,6 +19,7 @@ mod legacy;
 mod liability;
 mod membership;
 mod outlays;
+mod pauses;
 mod pay;
 mod placement;
 mod plant_form;

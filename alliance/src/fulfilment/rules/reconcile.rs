@@ -147,6 +147,7 @@ impl State {
         for lot in &lots {
             t.lot_mut(lot.id);
             self.reconcile_jobs(t, lot);
+            self.log_pauses(t, lot);
             if let Some(slot) = lot.order.slot() {
                 self.reconcile_slot(t, lot, slot);
                 if regime.has_fair_outcomes() {

@@ -4,6 +4,7 @@
 use super::*;
 use crate::base::window::{STAYS_S, TICK_S};
 use crate::shopfloor::pace::{implausible, question};
+use crate::shopfloor::worked::Cutoff;
 use std::mem::discriminant;
 
 /// Most held reports about one operation from one plant.
@@ -150,7 +151,13 @@ impl State {
         let is_paid_as_entered = by_hand
             && self.applies(BookingRule::PaysEnteredTime, lot.id)
             && self.fixed_fen(lot, k, &machine.plant).is_none();
-        let entered_s = if measured_s > 0 { Some(measured_s) } else { span_s };
+        let worked_s = match span_s {
+            Some(_) if self.has(Feature::WorkedTime) => {
+                Some(self.worked_s(lot, k, Cutoff::finish(at, pieces, by_hand)))
+            }
+            span_s => span_s,
+        };
+        let entered_s = if measured_s > 0 { Some(measured_s) } else { worked_s };
         if let Some(took_s) = entered_s.filter(|_| is_paid_as_entered)
             && took_s < least_s.max(planned.work_s.min(TICK_S))
         {
@@ -231,6 +238,11 @@ impl State {
         if let Some(why) = self.pace_doubt(plant, event).filter(|_| !is_confirmed) {
             return Err(question(why));
         }
+        if let Happening::Paused { booking, operation, .. } = event.what
+            && !is_confirmed
+        {
+            self.check_may_pause(&event.machine, &booking, operation)?;
+        }
 
         let screen = |state: &mut State, t: &mut Traveller| {
             let job =
@@ -290,6 +302,10 @@ impl State {
 
         let (Some((id, k)), Some(was)) = (milestone(event), was) else { return Ok(()) };
         let lot = self.booking(&id)?.clone();
+        // The timeline gets a resumption together with its pause.
+        if matches!(event.what, Happening::Started { .. }) && !was.steps[k as usize].is_planned() {
+            return Ok(());
+        }
         // One entry can hold a lot's whole story, so the traveller keeps up with each event.
         self.reconcile_jobs(t, &lot);
 

@@ -135,6 +135,7 @@ impl State {
     /// Follows a report on pool work that was applied to the plan.
     pub(super) fn note_pool_occupant(&mut self, before: &State, event: &Event) {
         let (Happening::Started { booking, operation }
+        | Happening::Paused { booking, operation, .. }
         | Happening::Finished { booking, operation, .. }
         | Happening::Scrapped { booking, operation, .. }) = event.what
         else {
@@ -156,6 +157,14 @@ impl State {
                 let at = self.plausible(event.at, started_at);
                 (at, Some(at))
             }
+            (Some(Progress::Running { started_at, .. }), Some(Progress::Running { .. })) => {
+                let at = self.plausible(event.at, started_at);
+                match event.what {
+                    Happening::Started { .. } => (at, None),
+                    Happening::Paused { .. } => (at, Some(at)),
+                    _ => return,
+                }
+            }
             _ => return,
         };
         self.note_occupant(&event.machine, (booking, operation), start, end);
@@ -165,7 +174,8 @@ impl State {
     pub(crate) fn note_own_occupant(&mut self, event: &Event, at: i64) {
         let (work, end) = match event.what {
             Happening::Started { booking, operation } => ((booking, operation), None),
-            Happening::Finished { booking, operation, .. }
+            Happening::Paused { booking, operation, .. }
+            | Happening::Finished { booking, operation, .. }
             | Happening::Scrapped { booking, operation, .. } => ((booking, operation), Some(at)),
             _ => return,
         };

@@ -11,7 +11,7 @@ use crate::schedule::slots::require_changeover;
 
 /// When a machine's outage and started work are expected to end.
 fn busy_until(station: &Station) -> i64 {
-    let started = station.line.iter().filter(|work| work.phase != Phase::Planned);
+    let started = station.line.iter().filter(|work| work.phase.has_begun());
 
     started.map(|work| work.end).chain(station.down.as_ref().map(|down| down.until)).max().unwrap_or(0)
 }

@@ -74,6 +74,7 @@ impl State {
                 self.ends_at(&id, k, place, end, &cause);
             }
             self.count_taken_up((id, k), finished_at);
+            self.pause_if_overtaken(&id, k);
             self.on_times_measured(id, k);
             msg!("event-finish-withdrawn", "{plant} withdrew the finish of operation {k}", plant, k)
         } else {

@@ -13,9 +13,13 @@ use crate::orders::price;
 use crate::schedule::line::MachineState;
 use crate::schedule::slots::handover;
 use crate::shopfloor::progress::MEASURED_MAX_S;
+use crate::shopfloor::worked::Cutoff;
 use crate::state::{BookingRule, State};
 use millpool_messages::msg;
 use std::sync::Arc;
+
+/// Most breakdowns of an operation whose times are kept. Of further ones, only the length is.
+const OUTAGES_MAX: usize = 64;
 
 /// A machine's time during an operation, by its reported states.
 #[derive(Default)]
@@ -30,6 +34,10 @@ struct Observed {
 
 fn overlap_s(a: Window, b: Window) -> i64 {
     (a.end.min(b.end) - a.start.max(b.start)).max(0)
+}
+
+fn was_started(before: &State, id: BookingId, operation: u32) -> bool {
+    before.bookings().get(&id).is_none_or(|lot| !lot.steps[operation as usize].is_planned())
 }
 
 impl State {
@@ -54,10 +62,9 @@ impl State {
             self.write_off_lot(was, operation as usize, &event.machine);
         }
         match event.what {
+            Happening::Started { booking, operation } if was_started(before, booking, operation) => {}
             Happening::Started { booking, operation } | Happening::Scrapped { booking, operation, .. } => {
-                self.edit_work(booking, operation, |work| {
-                    (work.down_since, work.down_s, work.has_gap) = (0, 0, false)
-                });
+                self.edit_work(booking, operation, Work::start_again);
             }
             Happening::Finished {
                 booking,
@@ -70,10 +77,7 @@ impl State {
             } => {
                 let made =
                     if pieces_scrapped > 0 { i64::from(pieces_good) + i64::from(pieces_scrapped) } else { 0 };
-                let lacks_start = before
-                    .bookings()
-                    .get(&booking)
-                    .is_some_and(|lot| lot.steps[operation as usize].is_planned());
+                let lacks_start = !was_started(before, booking, operation);
                 let source = match by_hand {
                     _ if lacks_start && measured_s == 0 => Source::Planned,
                     true => Source::Manual,
@@ -102,9 +106,16 @@ impl State {
             let at = event.at.min(self.now).max(started_at);
             let known = self.bookings().get(&id).zip(self.work(id, k));
             let down_s = known.map_or(0, |(lot, work)| self.outage_s(lot, k as usize, work, at));
+            let keeps_windows = !self.is_slot(&id) && self.has(Feature::WorkedTime);
             self.edit_work(id, k, |work| match event.what {
                 Happening::Gap { seconds } => work.has_gap |= seconds.min(at - started_at) > TICK_S,
                 Happening::Down { .. } if work.down_since == 0 => work.down_since = at,
+                Happening::Up
+                    if work.down_since != 0 && keeps_windows && work.outages.len() < OUTAGES_MAX =>
+                {
+                    let since = std::mem::take(&mut work.down_since);
+                    work.outages.extend((since < at).then_some(Window::new(since, at)));
+                }
                 Happening::Up if work.down_since != 0 => {
                     (work.down_s, work.down_since) = (work.down_s + down_s, 0)
                 }
@@ -176,16 +187,22 @@ impl State {
             let run_s = price::reckon(wanted, pieces, &self.stations().get(&place.machine)?.machine).run_s;
             return Some(Usage { source: Source::Planned, setup_s: planned_setup_s, run_s, excluded_s: 0 });
         }
-        let still_down_s = self.outage_s(lot, k, work, finished_at);
-        // A person often reports because the agent is away, and its last state is then stale.
-        let seen_down_s = if source == Source::Manual { 0 } else { seen.down_s };
-        let lost_s = seen_down_s.max(work.down_s + still_down_s) + seen.away_s;
+        let lost_s = if self.has(Feature::WorkedTime) {
+            let counted = if made > 0 { made } else { pieces };
+            span.length()
+                - self.worked_s(lot, k, Cutoff::finish(finished_at, counted, source == Source::Manual))
+        } else {
+            let seen_down_s = if source == Source::Manual { 0 } else { seen.down_s };
+            seen_down_s.max(work.down_s + self.outage_s(lot, k, work, finished_at)) + seen.away_s
+        };
         // A report that is shorter than the elapsed time has left pauses out already.
         let worked_s = (span.length().max(reported_s) - lost_s).clamp(0, reported_s.min(MEASURED_MAX_S));
         let least_s = if pays_entered_time { self.measurable_s(lot, k, made) } else { 0 };
         let worked_s = worked_s.max(least_s);
 
-        let setup_s = worked_s.min(if seen.setup_s > 0 { seen.setup_s } else { planned_setup_s });
+        // The states of a paused operation's machine also show other setups.
+        let is_setup_seen = seen.setup_s > 0 && lot.steps[k].pauses.is_empty();
+        let setup_s = worked_s.min(if is_setup_seen { seen.setup_s } else { planned_setup_s });
         let run_s = share(worked_s - setup_s, pieces, made.max(pieces));
         Some(Usage { source, setup_s, run_s, excluded_s: (reported_s - setup_s - run_s).max(0) })
     }

@@ -22,7 +22,7 @@ const GROUPS_MAX: i64 = 64;
 /// Most names that are remembered of a machine: its first, and its latest ones.
 const NAMES_MAX: usize = 8;
 /// How much past working time is kept for late reports.
-pub(super) const PAST_S: i64 = 7 * 86_400;
+pub(in crate::own) const PAST_S: i64 = 7 * 86_400;
 
 /// The shifts of a plant that has stated none.
 pub(in crate::own) fn default_shifts() -> [Shift; 1] {

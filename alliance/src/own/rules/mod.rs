@@ -23,7 +23,7 @@ mod statement;
 mod tools;
 
 pub(crate) use invariants::check;
-pub(super) use machines::default_shifts;
+pub(super) use machines::{PAST_S, default_shifts};
 
 use crate::base::refusal::Refusal;
 use millpool_messages::msg;

@@ -11,7 +11,6 @@ use crate::base::id::{BookingId, MemberId};
 use crate::base::refusal::{Reason, Refusal};
 use crate::base::window::{LATEST, TICK_S, ceil_tick};
 use crate::command::{Command, Move, PlanKind};
-use crate::fulfilment::Fulfil;
 use crate::ledger::Account;
 use crate::orders::booking::{Booking, DisturbanceKind, Status};
 use crate::orders::lots::Whole;
@@ -503,21 +502,8 @@ fn ends_later(new: &Task, old: &Task) -> bool {
 fn push_of(command: &Command) -> Push {
     match command {
         Command::ChangePlan(change) if change.times_queues => Push::WithinDueDates,
-        _ if is_choice(command.base()) => Push::WithinReserves,
+        _ if command.is_choice() => Push::WithinReserves,
         _ => Push::Unlimited,
-    }
-}
-
-/// Whether a command places pool work where the planner has chosen.
-fn is_choice(command: &Command) -> bool {
-    match command {
-        Command::Book { .. } | Command::Arrange { .. } | Command::CommitPlan { .. } => true,
-        Command::ExtendSlot(_) => true,
-        Command::Fulfil(command) => match &**command {
-            Fulfil::Act(_, layout) => !layout.lots.is_empty(),
-            other => matches!(other, Fulfil::BookSlot(_)),
-        },
-        _ => false,
     }
 }
 

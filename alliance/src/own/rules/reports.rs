@@ -14,7 +14,7 @@ use crate::own::positions::Positions;
 use crate::own::rows::Rows;
 use crate::own::timing::pace_of;
 use crate::own::view::pool_time;
-use crate::schedule::line::Station;
+use crate::schedule::line::{Occupation, Phase, Station};
 use crate::shopfloor::pace::{Pace, implausible, question};
 use crate::shopfloor::reports::CountSource;
 use crate::state::State;
@@ -78,6 +78,7 @@ impl State {
         let by_hand = reporter != Reporter::Agent;
         let (Happening::Started { booking: id, operation }
         | Happening::Progress { booking: id, operation, .. }
+        | Happening::Paused { booking: id, operation, .. }
         | Happening::Finished { booking: id, operation, .. }
         | Happening::Scrapped { booking: id, operation, .. }) = event.what
         else {
@@ -104,6 +105,10 @@ impl State {
         let others = positions.runs(first_run).filter(|run| *run != t).map(|run| &plan.tasks[run]);
         let spare: u32 =
             others.filter(|run| run.is_open()).map(|run| run.pieces.saturating_sub(run.pieces_made)).sum();
+        if self.resumes_own_step(&plan.tasks[t], m, event) {
+            self.note_own_occupant(event, at);
+            return self.pause_pool_work(&event.machine, at);
+        }
         check_report(&plan.tasks[t], spare, &event.what, by_hand)?;
 
         let hours = Hours::new(&plan.working[m as usize].windows, pool_time(self.station(&event.machine)?));
@@ -117,8 +122,21 @@ impl State {
             )?;
         }
 
+        let is_in_hand = event.what.in_hand().is_some();
+        let is_start = is_in_hand
+            && (plan.tasks[t].stage == Stage::Waiting || matches!(event.what, Happening::Started { .. }));
+        let interrupts_step = matches!(event.what, Happening::Paused { .. })
+            || is_start && plan.tasks.iter().any(|it| (it.stage, it.machine) == (Stage::Running, Some(m)));
+
         self.watch_due_slots(&event.machine);
         self.note_own_occupant(event, at);
+        if is_start {
+            self.pause_pool_work(&event.machine, at)?;
+        }
+        // An interrupted step loses its times.
+        if interrupts_step {
+            self.count_own_time(&event.machine, at);
+        }
 
         // Taking the row out lets a batch of events share one copy of the plan.
         let mut plan = Arc::unwrap_or_clone(self.own.plans.take(&member).ok_or_else(unknown)?);
@@ -130,10 +148,7 @@ impl State {
                 &mut vec![0; book.machines.len()],
             )
         };
-        let is_in_hand = event.what.in_hand().is_some();
-        if is_in_hand
-            && (plan.tasks[t].stage == Stage::Waiting || matches!(event.what, Happening::Started { .. }))
-        {
+        if is_start {
             if let Some(other) =
                 plan.tasks.iter().position(|it| (it.stage, it.machine) == (Stage::Running, Some(m)))
             {
@@ -204,6 +219,33 @@ impl State {
         Ok(())
     }
 
+    /// Whether a report starts a step again that pool work has interrupted.
+    fn resumes_own_step(&self, task: &Task, machine: u32, event: &Event) -> bool {
+        let is_running =
+            (task.stage, task.machine, task.is_assumed) == (Stage::Running, Some(machine), false);
+
+        is_running
+            && matches!(event.what, Happening::Started { .. })
+            && self.stations().get(&event.machine).is_some_and(|station| self.runs_pool_job(station))
+            && self.has(Feature::JobPauses)
+    }
+
+    /// Whether a machine is reported to run pool work other than a slot. An own step that has started there is paused.
+    pub fn runs_pool_job(&self, station: &Station) -> bool {
+        let running = station.line.iter().filter(|work| work.phase == Phase::Running);
+        running.filter_map(Occupation::operation).any(|(id, _)| !self.is_slot(&id))
+    }
+
+    fn pause_pool_work(&mut self, machine: &MachineId, at: i64) -> Result<(), Refusal> {
+        let was_running = self.runs_pool_job(self.station(machine)?);
+        self.pause_running_work(machine, at);
+
+        match was_running && !self.runs_pool_job(self.station(machine)?) {
+            true => self.derive_state(machine),
+            false => Ok(()),
+        }
+    }
+
     /// Divides an order's pieces again. The step `with_rest` first gets a further run.
     fn balance_runs(&mut self, mut book: Book, plan: &mut Plan, order: usize, with_rest: Option<usize>) {
         let mut rows = Rows::of(&book, plan);
@@ -230,10 +272,7 @@ impl State {
 
     /// The last reported start of own work on a machine.
     pub(crate) fn last_own_start(&self, station: &Station) -> Option<i64> {
-        let member = self.owner_of_station(station)?;
-        let machine = Some(self.own.books.get(member)?.machine_index(station.id())?);
-
-        let here = self.own.plans.get(member)?.tasks.iter().filter(|task| task.machine == machine);
+        let here = self.own_tasks_on(station);
         here.filter(|task| task.stage != Stage::Waiting && !task.is_assumed).map(|task| task.start).max()
     }
 }
@@ -264,6 +303,7 @@ fn is_next_on(plan: &Plan, t: usize, machine: u32) -> bool {
 fn check_report(task: &Task, spare: u32, what: &Happening, by_hand: bool) -> Result<(), Refusal> {
     let fits_stage = match (what, task.stage) {
         (Happening::Scrapped { .. }, stage) => matches!(stage, Stage::Running | Stage::Done),
+        (Happening::Paused { .. }, stage) => stage == Stage::Running,
         (Happening::Started { .. }, Stage::Running) | (Happening::Finished { .. }, Stage::Done) => {
             task.is_assumed
         }
@@ -285,6 +325,10 @@ fn check_report(task: &Task, spare: u32, what: &Happening, by_hand: bool) -> Res
             within("finished.pieces_good", pieces_good.into(), (lost < task.pieces.into()).into(), all - lost)
         }
         Happening::Progress { pieces_good, .. } => within("progress.pieces_good", pieces_good.into(), 0, all),
+        // With all its pieces, it is finished.
+        Happening::Paused { pieces_good, .. } => {
+            within("paused.pieces_good", pieces_good.into(), 0, (i64::from(task.pieces) - 1).max(0))
+        }
         Happening::Scrapped { pieces_scrapped, .. } => {
             within("scrapped.pieces_scrapped", pieces_scrapped.into(), 1, all)
         }
@@ -325,6 +369,12 @@ fn record(task: &mut Task, what: &Happening, at: i64, hours: &Hours, pace: Optio
             }
             task.worked_s = pace.map_or(0, |pace| pace.worked_s);
             (task.left_at, task.left_s) = (at, ceil_tick(left_s.clamp(0, HORIZON_S)));
+        }
+        Happening::Paused { pieces_good, .. } => {
+            if pieces_good > 0 {
+                task.pieces_made = pieces_good.min(task.pieces.saturating_sub(1));
+            }
+            task.interrupt();
         }
         Happening::Finished { pieces_good, pieces_scrapped, .. } => {
             (task.pieces_made, task.pieces_scrapped) =

@@ -46,7 +46,15 @@ impl State {
         }
     }
 
-    /// The rests of a member's running steps, on the machines that have planned pool work.
+    /// When the step ends that is reported to run on a machine with paused pool work.
+    pub(crate) fn own_step_ends(&self, station: &Station) -> Option<i64> {
+        self.own_step_running(station.id())?;
+        let rests = self.rests(self.owner_of_station(station)?, Impact::WorkingTime);
+
+        rests.iter().find(|rest| rest.station.id() == station.id()).map(|rest| rest.window.end)
+    }
+
+    /// The rests of a member's running steps, on the machines that have planned or paused pool work.
     fn rests(&self, member: &MemberId, impact: Impact) -> Vec<Rest> {
         let Some((book, plan)) = self.own.books.get(member).zip(self.own.plans.get(member)) else {
             return Vec::new();
@@ -91,8 +99,10 @@ impl State {
         let is_online = self.silences().get(&station.machine.plant).is_none();
         let is_overdue = self.own_outage(station).map(|it| it.end) > station.down.as_ref().map(|it| it.until);
 
-        (is_online && !is_overdue && station.line.iter().any(|work| work.phase == Phase::Planned))
-            .then_some(station)
+        let has_pool_work = station.line.iter().any(|work| work.phase == Phase::Planned)
+            || self.paused_work().any(|(machine, ..)| machine == station.id());
+
+        (is_online && !is_overdue && has_pool_work).then_some(station)
     }
 
     /// What was known of a running step before this entry. Its window is still empty.
@@ -114,7 +124,8 @@ impl State {
 
     /// The pool's time on a machine that is past, or does not wait.
     fn firm_pool_time(&self, station: &Station, rest: &Rest) -> Windows {
-        let firm = station.line.iter().filter(|work| !self.waits_for(work, rest)).map(Occupation::window);
+        let is_firm = |work: &&Occupation| work.phase != Phase::Paused && !self.waits_for(work, rest);
+        let firm = station.line.iter().filter(is_firm).map(Occupation::window);
         Windows::union(self.past_pool_time(station.id()).chain(firm))
     }
 

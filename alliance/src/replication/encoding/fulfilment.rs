@@ -119,6 +119,7 @@ encode! {
         Up = 6,
         Operated { session, nonce, outcome, taken_back } = 7,
         Gap { seconds } = 8,
+        Paused { booking, operation, pieces_good, expected_until } = 9,
     }
 }
 

@@ -60,7 +60,7 @@ encode! { struct Rates { owner, five_axis, setup_fen_per_hour, run_fen_per_hour 
 encode! { struct Usage { source, setup_s, run_s, excluded_s } }
 encode! { struct Posted { entry, split, machine_s, energy_wh, carbon_g } }
 encode! { struct Charge { quoted_fen, full_fen, allowance_fen, waived_fen, posted } }
-encode! { struct Work { rates, down_since, down_s, has_gap, usage, machining, trip, scrap_credit } }
+encode! { struct Work { rates, down_since, down_s, has_gap, usage, machining, trip, scrap_credit } later { 1: outages } }
 encode! { struct LotBill { works } }
 encode! {
     struct Bill {

@@ -34,7 +34,7 @@ encode! {
         format, format_since, restorations, sessions_given, catalogue, capacity, orders, schedule, shopfloor, ledger, people,
         access, fulfilment, outcomes, parts, learning, documents, notifications, idempotency, own, feeds, answers,
     | {
-        let capacity::tables::Stored { members, plants, offers, calendars } = capacity.stored();
+        let capacity::tables::Stored { members, plants, offers, calendars, plant_zones } = capacity.stored();
         let capacity::holidays::Stored { holidays } = holidays.stored();
         let ledger::vat::Stored { rates, adjustments } = vat.stored();
         let fulfilment::slot::Stored { watched } = slots.stored();
@@ -70,7 +70,7 @@ encode! {
             format_since.encode(sink);
         }
         tagged! { sink,
-            40: calendars, 50: catalogue, 60: people, 61: buyers,
+            40: calendars, 41: plant_zones, 50: catalogue, 60: people, 61: buyers,
             190: holidays, 191: rates, 192: adjustments, 193: watched,
             200: overtime_offers, 201: supplies, 202: purchases, 203: pool_risks, 204: outages,
             210: price_lists, 211: lot_supplies, 212: drafts, 213: unread, 220: agreements,

@@ -25,6 +25,7 @@ use crate::notifications::{Cursor, Notification, Topic, Warning};
 use crate::orders::booking::{Booking, Disturbance, DisturbanceKind, Place, Progress, Promise, Status, Step};
 use crate::orders::details::{Details, Drawing};
 use crate::orders::order::{Operation, Order};
+use crate::orders::pause::Pause;
 use crate::orders::pieces::Pieces;
 use crate::orders::price::{Carbon, Price};
 use crate::people::join::JoinTicket;
@@ -166,7 +167,7 @@ encode! {
     }
 }
 encode! { enum Use { Work { booking, operation } = 0, Tooling = 1 } }
-encode! { enum Phase { Planned = 0, Running = 1, Done = 2 } }
+encode! { enum Phase { Planned = 0, Running = 1, Done = 2, Paused = 3 } }
 encode! {
     struct Occupation {}
     with |sink, start, end, family, purpose, changeover_s, work_s, splittable, phase| {
@@ -238,8 +239,9 @@ encode! {
             unlisted.encode(sink);
         }
     }
-    later {}
+    later { 1: pauses }
 }
+encode! { struct Pause { since, resumed_at, expected_until, left_s, setup_s } }
 encode! { struct Place { machine, start, end, changeover_s } }
 encode! {
     enum Progress {
@@ -296,6 +298,7 @@ encode! {
             lately.encode(sink);
         }
     }
+    later { 1: own_until }
 }
 encode! { struct Stretch { since, state, in_hand } }
 encode! { struct Counted { end, tally } }
@@ -306,6 +309,7 @@ encode! {
         seconds, pieces_good, pieces_scrapped, run_planned_s, run_planned_good_s, energy_measured_wh,
         energy_modelled_wh, carbon_g,
     }
+    later { 1: own_s, 2: unlent_s }
 }
 
 // Remote operation.

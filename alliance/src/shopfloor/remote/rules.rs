@@ -160,6 +160,14 @@ impl State {
                 id
             ));
         }
+        if step.pause().is_some() {
+            return Err(msg!(
+                "session-operation-paused",
+                "operation {operation} of {id} is paused",
+                operation,
+                id
+            ));
+        }
         let Some(place) = &step.place else {
             return Err(msg!(
                 "session-operation-unscheduled",

@@ -19,7 +19,7 @@ impl UsageTracker {
 impl State {
     /// Work is in hand on a machine since `at`. What was before it and is not told to have ended has by then; the rest stands.
     /// Format 14 took the place of whatever was in hand.
-    pub(super) fn put_in_hand(&mut self, machine: &MachineId, begun: Operation, at: i64) {
+    pub(crate) fn put_in_hand(&mut self, machine: &MachineId, begun: Operation, at: i64) {
         let goes_on = |was: &Operation| {
             let step = self.step_of(*was).filter(|step| !step.is_finished());
             step.and_then(Step::started_at).is_some_and(|began| began <= at)

@@ -15,6 +15,9 @@ use crate::state::State;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+/// How long past lent time is kept at least, seconds.
+const LENT_KEEP_S: i64 = 8 * DAY_S;
+
 impl State {
     /// How far each machine's time is counted.
     pub fn accounts(&self) -> &Table<MachineId, Arc<UsageTracker>> {
@@ -59,16 +62,21 @@ impl State {
                 counted.tally += &more.tally;
             }
         }
+
+        let recent = self.ask_uncounted_own_time(machine).map(|time| self.own_tallies(machine, grain, &time));
+        for (start, more) in recent.into_iter().flatten().filter(|(start, _)| (from..until).contains(start)) {
+            all.entry(start).or_insert(Counted { end: more.end, ..Counted::default() }).tally += &more.tally;
+        }
         all
     }
 
     /// A machine's account, which begins now if there is none.
-    pub(super) fn open_account(&self, machine: &MachineId) -> Arc<UsageTracker> {
+    pub(crate) fn open_account(&self, machine: &MachineId) -> Arc<UsageTracker> {
         let opened = || {
             // What was ever offered has one.
             let (in_hand, lent, lately) = (None, Arc::default(), Arc::default());
             let (machine, since, until) = (machine.clone(), self.now, self.now);
-            Arc::new(UsageTracker { machine, since, until, in_hand, lent, lately })
+            Arc::new(UsageTracker { machine, since, until, in_hand, lent, lately, own_until: 0 })
         };
         self.accounts().get(machine).cloned().unwrap_or_else(opened)
     }
@@ -76,11 +84,23 @@ impl State {
     /// From now on the machine is lent at these times. What was lent before now was lent.
     pub(crate) fn note_lent(&mut self, machine: &MachineId, lent: &Windows) {
         let account = self.open_account(machine);
-        let past = between(&account.lent, account.remembers_from().max(self.now - DAYS_KEEP_S), self.now);
-        let lent = joined(past.chain(lent.between(self.now, LATEST)));
+        let past =
+            between(&account.lent, self.lent_kept_from(&account).max(self.now - DAYS_KEEP_S), self.now);
+        let lent = joined(past.chain(lent.between(self.now, LATEST))).into();
         self.shopfloor
             .accounts
             .put(machine.clone(), Arc::new(UsageTracker { lent, ..UsageTracker::clone(&account) }));
+    }
+
+    /// From when a machine's lent time is still needed: for its stretches, for started work, and for backdated reports.
+    fn lent_kept_from(&self, account: &UsageTracker) -> i64 {
+        if !self.has(Feature::WorkedTime) {
+            return account.remembers_from();
+        }
+
+        let started =
+            self.running_on(&account.machine).filter_map(|(id, k)| self.step_of((*id, *k))?.started_at());
+        started.fold(account.remembers_from().min(self.now - LENT_KEEP_S), i64::min)
     }
 
     /// Counts what has happened to a machine; `before` is the state before it happened.
@@ -89,7 +109,7 @@ impl State {
         match &event.what {
             Happening::Started { booking, operation } => {
                 let begun = (*booking, *operation);
-                let began = self.step_of(begun).and_then(Step::started_at).unwrap_or(event.at);
+                let began = self.step_of(begun).and_then(Step::run_started_at).unwrap_or(event.at);
                 self.put_in_hand(machine, begun, began);
             }
             Happening::Finished { booking, operation, pieces_scrapped, .. } => {
@@ -123,6 +143,7 @@ impl State {
                 self.count_taken_up((*booking, *operation), event.at);
             }
             Happening::State(_)
+            | Happening::Paused { .. }
             | Happening::Down { .. }
             | Happening::Up
             | Happening::Gap { .. }
@@ -159,7 +180,7 @@ impl State {
         };
         let mut account = UsageTracker { until, lately, ..UsageTracker::clone(&account) };
         // What is over is looked at no more.
-        let from = account.remembers_from();
+        let from = self.lent_kept_from(&account);
         if account.lent.first().is_some_and(|window| window.end <= from) {
             account.lent = between(&account.lent, from, i64::MAX).collect();
         }
@@ -267,7 +288,7 @@ impl State {
         }
     }
 
-    fn add(&mut self, key: TallyKey, end: i64, more: &UsageTotals) {
+    pub(super) fn add(&mut self, key: TallyKey, end: i64, more: &UsageTotals) {
         let mut counted = self.tallies().get(&key).map(|known| Counted::clone(known)).unwrap_or_default();
         // Where the policy's shifts were longer before, what is counted of this one may be longer than one of now.
         counted.end = counted.end.max(end);
@@ -275,7 +296,7 @@ impl State {
         self.shopfloor.tallies.put(key, Arc::new(counted));
     }
 
-    fn forget_tallies(&mut self, machine: &MachineId, grain: Grain) {
+    pub(super) fn forget_tallies(&mut self, machine: &MachineId, grain: Grain) {
         let known_since = self.now - grain.keep_s();
         for _ in 0..FORGOTTEN_MAX {
             let first =
@@ -285,16 +306,4 @@ impl State {
             self.shopfloor.tallies.take(&over);
         }
     }
-}
-
-/// Sorted windows, those that touch as one: what was lent until now and is lent from now on has no seam.
-fn joined(windows: impl Iterator<Item = Window>) -> Arc<[Window]> {
-    let mut all: Vec<Window> = Vec::new();
-    for window in windows {
-        match all.last_mut() {
-            Some(last) if window.start <= last.end => last.end = last.end.max(window.end),
-            _ => all.push(window),
-        }
-    }
-    all.into()
 }

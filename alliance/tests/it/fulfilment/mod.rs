@@ -12,6 +12,7 @@ mod learning;
 mod library;
 mod membership;
 mod parts;
+mod pauses;
 mod random;
 mod rates;
 mod reports;

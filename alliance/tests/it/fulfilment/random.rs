@@ -180,6 +180,8 @@ impl Story {
             1 => progress(&booking, operation, self.shop.alliance.now + 4 * HOUR),
             2 => made(booking, operation, pieces - 1, 1),
             3..=12 if lot.steps[k].is_planned() => started(&booking, operation),
+            3 | 4 => Happening::Paused { booking, operation, pieces_good: 1, expected_until: 0 },
+            5..=10 if lot.steps[k].pause().is_some() => started(&booking, operation),
             _ => made(booking, operation, pieces, 0),
         };
         if self.below(3) == 0 {

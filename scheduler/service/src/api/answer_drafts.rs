@@ -104,7 +104,7 @@ impl<'a> Given<'a> {
         for (k, step) in request.route.iter_mut().enumerate() {
             if self.has_derived_times(k) {
                 clear_times(step);
-                step.set_pause(v1::PauseRule::Automatic);
+                step.set_pause(v1::PauseRule::BetweenPieces);
             }
         }
 
@@ -272,7 +272,7 @@ fn add_likely_route(state: &State, order: &Order, plant: &PlantId, answer: &mut 
     answer.open_steps = Vec::from_iter(first.as_ref().map(|_| 0));
     let step = |class_name| v1::Operation {
         class_name,
-        pause: v1::PauseRule::Automatic.into(),
+        pause: v1::PauseRule::BetweenPieces.into(),
         ..Default::default()
     };
     answer.route = first.into_iter().chain([own]).map(step).collect();

@@ -125,7 +125,7 @@ pub(super) fn shown_refusal(refusal: &Refusal) -> v1::OrderRefusal {
 pub(super) fn read_order(core: &Core, order: Option<v1::Order>) -> Result<Order, Refusal> {
     let mut order = required("order", order)?;
     core.consensus.with_view(|view| super::catalogue::resolve_order(&view.state.0, &mut order))?;
-    let order = wire::read_order(order)?;
+    let order = wire::read_client_order(order)?;
     if let Some(program) = order.programs().last() {
         let last = order.route.len() as i64 - 1;
         millpool_alliance::refusal::within(

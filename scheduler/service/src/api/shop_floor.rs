@@ -131,6 +131,10 @@ pub(super) async fn report_work(
     let mut event = read_report(body).map_err(|r| refused(&r))?;
     core.consensus.with_view(|view| model_energy(&view.state.0, &mut event));
     let lot = event.what.booking().unwrap_or(BookingId::numbered(0));
+    let finished = match event.what {
+        Happening::Finished { operation, .. } => Some(operation),
+        _ => None,
+    };
     let is_dated = request.at_s != 0 || request.started_at_s != 0 || request.confirmed;
     let command = if is_dated {
         let event = Event { at: request.at_s, ..event };
@@ -145,10 +149,12 @@ pub(super) async fn report_work(
     let Some(key) = key else {
         let change =
             move |state: &State, caller: &Caller| crate::planner::fulfilment::after(state, caller, command);
-        let (_, consequences) = super::consequences::preview(&core, &caller, lot, change).await?;
+        let (after, consequences) = super::consequences::preview(&core, &caller, lot, change).await?;
+        let usage = finished.and_then(|operation| after.work(lot, operation)?.usage);
         return Ok(v1::ReportWorkResponse {
             header: Some(core.header(core.consensus.revision())),
             consequences,
+            worked_s: usage.map_or(0, |usage| usage.setup_s + usage.run_s),
         });
     };
     let outcome = core.execute(caller, key, command).await?;
@@ -168,6 +174,7 @@ fn read_report(request: v1::ReportWorkRequest) -> Result<Event, Refusal> {
             energy_measured: false,
             ..finished
         }),
+        Report::Paused(paused) => What::OperationPaused(paused),
         Report::Scrapped(scrapped) => What::OperationScrapped(scrapped),
         Report::Down(down) => What::MachineDown(v1::MachineDown { is_over: false, ..down }),
         Report::Up(up) => What::MachineUp(up),

@@ -22,6 +22,9 @@ oneof! {
             booking: booking_id as reported, operation, pieces_good, expected_end: expected_end_s,
             left: left_at_s & left_s as left,
         },
+        Paused: OperationPaused => v1::OperationPaused {
+            booking: booking_id as reported, operation, pieces_good, expected_until: resumes_at_s,
+        },
         Finished: OperationFinished => v1::OperationFinished {
             booking: booking_id as reported, operation, pieces_good, pieces_scrapped, measured_s as unsigned, energy_wh,
             energy_measured, by_hand; count_source
@@ -83,7 +86,7 @@ pub fn dispatch_list(state: &State, plant: &PlantId) -> v1::DispatchList {
         items: stations().flat_map(|s| s.line.iter().filter_map(|o| item(state, s, o))).collect(),
         overtaken: stations()
             .flat_map(|s| state.overtaken(s).filter_map(|o| item(state, s, &o)))
-            .map(|item| v1::DispatchItem { overtaken: true, ..item })
+            .map(|item| v1::DispatchItem { overtaken: true, paused: true, running: false, ..item })
             .collect(),
         changeovers: stations().flat_map(|s| changeovers(s, state.now())).collect(),
     }
@@ -110,6 +113,7 @@ fn item(state: &State, station: &Station, o: &Occupation) -> Option<v1::Dispatch
     }
     let wanted = booking.order.route.get(operation as usize)?;
     let pieces = booking.pieces_for(operation);
+    let changeover_s = booking.steps[operation as usize].place.as_ref()?.changeover_s;
     let before = operation.checked_sub(1).and_then(|before| booking.steps.get(before as usize));
     Some(v1::DispatchItem {
         machine_id: station.id().to_string(),
@@ -118,13 +122,15 @@ fn item(state: &State, station: &Station, o: &Occupation) -> Option<v1::Dispatch
         start_s: o.start,
         end_s: o.end,
         setup_family: wanted.setup_family.clone(),
-        setup_s: narrow(o.changeover_s + wanted.setup_s),
+        setup_s: narrow(changeover_s + wanted.setup_s),
         run_s: narrow(price::reckon(wanted, pieces, &station.machine).run_s),
         quantity: narrow(booking.order.quantity),
         material: booking.order.material.clone(),
         is_slot: booking.order.is_slot(),
-        frozen: booking.order.is_slot() || o.phase == Phase::Running || state.is_frozen(station, o.window()),
+        frozen: booking.order.is_slot() || o.phase != Phase::Planned || state.is_frozen(station, o.window()),
         running: o.phase == Phase::Running,
+        paused: o.phase == Phase::Paused,
+        pieces_made: booking.steps[operation as usize].pieces_so_far(),
         splittable: o.splittable,
         overtaken: false,
         lost_s: booking.lost_at(operation).unwrap_or(0),

@@ -8,6 +8,7 @@ use millpool_alliance::disturbance::DisturbanceCause;
 use millpool_alliance::lots::Whole;
 use millpool_alliance::order::{Objective, Terms};
 use millpool_alliance::overtime::Payer;
+use millpool_alliance::pause::Pause;
 use millpool_alliance::price::{Carbon, Price};
 use millpool_alliance::supplies::PricedSupplies;
 use millpool_alliance::{
@@ -17,7 +18,7 @@ use millpool_alliance::{
 use millpool_messages::Message;
 use millpool_proto::{state::v1 as pb, v1};
 
-pub use super::order::{drawing, order, read_order};
+pub use super::order::{drawing, order, read_client_order, read_order};
 pub use millpool_proto::own_line;
 
 structs! {
@@ -33,7 +34,10 @@ structs! {
     Step => pb::Step {
         progress: state & started_at_s & finished_at_s & pieces_good & measured_s & energy_wh & energy_measured
             as progress,
-        place, pieces_scrapped, left: left_plant_ids, listed_at: listed_at_s, unlisted,
+        place, pieces_scrapped, left: left_plant_ids, listed_at: listed_at_s, unlisted, pauses,
+    }
+    Pause => pb::Pause {
+        since: since_s, resumed_at: resumed_at_s as maybe, expected_until: expected_until_s, left_s, setup_s,
     }
     Booking => pb::Booking {
         id, buyer, order as lot_order, status, steps, promise as present("booking.promise"),
@@ -62,10 +66,11 @@ variants! {
         OfferWithdrawn, ShiftsChanged, CalendarChanged, TimeBlocked, AllianceHolidays, MemberInactive,
         PlantOffline, JobDeclined, JobTakenBack, JobStopped, EarlierJobStopped, NewTimes, MaterialMissing,
         ReportWithdrawn, OvertimeDropped, Overrun, LateStart, LateFinish, MachineBack, NoGoodPiece,
-        PiecesLost,
+        PiecesLost, JobPaused,
     }
 }
 
+map!(mod maybe, Option<i64> => Option<i64>, |own| *own, |wire| Ok(wire));
 map!(mod unchecked, MachineId => String, |own| own.wire(), |text| Ok(MachineId::trusted(&text)));
 map! {
     mod progress, Progress => (i32, i64, i64, u32, i64, u64, bool),
@@ -132,6 +137,7 @@ pub fn assignment(state: &State, index: usize, step: &Step) -> Option<v1::Assign
         changeover_s: narrow(place.changeover_s),
         state: operation_state(&step.progress).into(),
         pieces_scrapped: step.pieces_scrapped,
+        paused_at_s: step.pause().map_or(0, |pause| pause.since),
         ..v1::Assignment::default()
     };
     match &step.progress {

@@ -41,7 +41,7 @@ structs! {
     Usage => pb::Usage { source, setup_s, run_s, excluded_s }
     Posted => pb::Posted { entry, split, machine_s, energy_wh, carbon_g }
     Charge => pb::Charge { quoted_fen, full_fen, allowance_fen, waived_fen, posted }
-    Work => pb::Work { rates, down_since: down_since_s, down_s, has_gap, usage, machining, trip, scrap_credit }
+    Work => pb::Work { rates, down_since: down_since_s, down_s, has_gap, usage, machining, trip, scrap_credit, outages }
     LotBill => pb::LotBill { works }
     Bill => pb::Bill {
         promise, is_logged, lots, cancellation_fen, committed_fen, delayed_by, late_credit, broken, final_at: final_at_s,

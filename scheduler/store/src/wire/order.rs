@@ -69,11 +69,16 @@ map! {
 }
 map! {
     mod pause(index: usize), bool, bool => (bool, i32),
-    // Left unset for the other two rules, so that a client which knows only `splittable` can edit it.
     |splittable, between_pieces| {
-        (*splittable, if *between_pieces { PauseRule::BetweenPieces } else { PauseRule::Unspecified }.into())
+        let rule = match (*splittable, *between_pieces) {
+            (_, true) => PauseRule::BetweenPieces,
+            (true, false) => PauseRule::Unspecified,
+            (false, false) => PauseRule::Never,
+        };
+        (*splittable, rule.into())
     },
     |(splittable, pause)| match PauseRule::try_from(pause) {
+        // Orders from before format 21 say this for never. `read_client_order` has today's default.
         Ok(PauseRule::Unspecified) => Ok((splittable, false)),
         // The API decides on the automatic rule once it has the order.
         Ok(PauseRule::Never | PauseRule::Automatic) => Ok((false, false)),
@@ -124,4 +129,12 @@ pub fn read_order(order: v1::Order) -> Result<Order, Refusal> {
 functions! {
     /// A drawing on the wire.
     pub fn drawing(&Drawing) -> v1::Drawing;
+}
+
+/// Reads an order from a client. An operation that states no pause rule may pause between pieces.
+pub fn read_client_order(mut order: v1::Order) -> Result<Order, Refusal> {
+    for step in order.route.iter_mut().filter(|step| step.pause == 0 && !step.splittable) {
+        step.set_pause(PauseRule::BetweenPieces);
+    }
+    read_order(order)
 }

@@ -42,6 +42,7 @@ fn item(state: &State, own: &OwnPlan<'_>, station: &Station, held: &Held) -> v1:
     let (of, k) = own.step_of(held.task);
     let (task, step) = (&of.route[k], &of.order.steps[k]);
     let (whole, position) = own.whole_step(of, k);
+    let is_paused = task.stage == Stage::Running && state.runs_pool_job(station);
 
     v1::DispatchItem {
         machine_id: station.id().to_string(),
@@ -55,7 +56,9 @@ fn item(state: &State, own: &OwnPlan<'_>, station: &Station, held: &Held) -> v1:
         pieces: task.pieces,
         material: of.order.material.clone(),
         frozen: task.start <= state.now() + state.policy().freeze_s || task.pinned_start != 0,
-        running: task.stage == Stage::Running,
+        running: task.stage == Stage::Running && !is_paused,
+        paused: is_paused,
+        pieces_made: task.pieces_made,
         splittable: true,
         power: Some(power(&station.machine.power)).filter(|power| *power != v1::PowerModel::default()),
         waits_for_part: own.earlier_runs(of, k).last().is_some_and(|(run, at)| {

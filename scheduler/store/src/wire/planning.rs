@@ -22,6 +22,7 @@ structs! {
     Notice => pb::Notice { notice_s, open as windows("notice.open") }
     (window: Window, offset_s: i64) => pb::ZoneSpan { window as or_default, offset_s }
     ZoneOffsets => pb::ZoneOffsets { name, spans }
+    (plant: PlantId, zone: ZoneOffsets) => pb::PlantZone { plant: plant_id, zone as or_default }
     (machine: MachineId, outcome: Imported) => v1::ImportResult {
         outcome, machine: machine_id; field, message, typed_message
     }

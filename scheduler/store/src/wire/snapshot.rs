@@ -23,7 +23,7 @@ structs! {
         bookings as appended, format: version as known_format("snapshot", Format::default()..=newest),
         format_since: format_since_revision, restorations, now: now_s, revision, bookings_given, plan_revision,
         policy as present("policy"), catalogue, optimisation, members, plants, stations as appended, offers,
-        principals, agents, answers as appended_answers(&bookings), calendars, people, buyers, documents,
+        principals, agents, answers as appended_answers(&bookings), calendars, plant_zones, people, buyers, documents,
         access as unless_default, learning as unless_default, fulfilment as without_travellers,
         parts as appended_parts, join_tickets, notifications, cursors, warnings, ledger as without_bills,
         sessions_given, sessions, accounts, tallies, silences,

@@ -28,8 +28,8 @@ structs! {
 }
 
 variants! {
-    Phase => pb::Phase { Planned, Running, Done },
-    |other| Err(unknown_enum("occupation.phase", other, "planned, running or done"))
+    Phase => pb::Phase { Planned, Running, Done, Paused },
+    |other| Err(unknown_enum("occupation.phase", other, "planned, running, done or paused"))
 }
 
 map! {

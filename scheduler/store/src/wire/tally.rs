@@ -19,7 +19,7 @@ structs! { Stretch => pb::Stretch { since: since_s, state, in_hand: booking_id &
 structs! {
     mod unchecked, UsageTracker => pb::Account {
         lately, machine: machine_id, since: since_s, until: until_s,
-        in_hand: booking_id & operation as current_operation, lent,
+        in_hand: booking_id & operation as current_operation, lent, own_until: own_until_s,
     }
 }
 
@@ -46,7 +46,8 @@ macro_rules! counters {
     };
 }
 counters! {
-    pieces_good, pieces_scrapped, run_planned_s, run_planned_good_s, energy_measured_wh, energy_modelled_wh, carbon_g
+    pieces_good, pieces_scrapped, run_planned_s, run_planned_good_s, energy_measured_wh, energy_modelled_wh, carbon_g,
+    own_s, unlent_s
 }
 
 functions! {
@@ -141,6 +142,7 @@ pub fn indicators(
         energy_modelled_wh: tally.energy_modelled_wh,
         carbon_g: tally.carbon_g,
         busy_besides_s: tally.busy_besides_s(),
+        own_s: tally.own_s,
         allocation: share(busy, planned),
         utilisation: share(production, busy),
         availability: share(production, planned),

@@ -66,6 +66,7 @@ function BarFacts({ bar, drawn, row, board }: FactsProps): ReactNode {
           period(format, bar.window, zone),
           bar.isOwn ? t('Own order', '自有订单') : STATES.pool.name(t),
           bar.running && (row.outage ? STATES.stopped : running).name(t),
+          bar.paused && STATES.paused.name(t),
           bar.late && (bar.isOwn ? t('Late', '延期') : STATES.atRisk.name(t)),
           bar.pinned && (bar.pinIsBroken ? t('Its pin cannot hold', '锁定无法满足') : t('Pinned', '已锁定')),
         )}

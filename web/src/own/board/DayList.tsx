@@ -50,6 +50,7 @@ function Job({ bar, date, isDown }: JobProps): ReactNode {
           )}
           {bar.running && !isDown && <Pill tone="good">{running.name(t)}</Pill>}
           {bar.running && isDown && <Pill tone="warning">{STATES.stopped.name(t)}</Pill>}
+          {bar.paused && <Pill tone="warning">{STATES.paused.name(t)}</Pill>}
           {bar.late && <Pill tone="bad">{bar.isOwn ? t('Late', '延期') : STATES.atRisk.name(t)}</Pill>}
         </div>
         <div className="small-print">

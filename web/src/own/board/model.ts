@@ -40,8 +40,9 @@ interface Details {
   unnamed: string;
 }
 
-function stateOf({ isOwn, late, running, isAssumed }: BoardBar, isDown: boolean): BarState {
+function stateOf({ isOwn, late, running, paused, isAssumed }: BoardBar, isDown: boolean): BarState {
   if (isOwn && late) return 'atRisk';
+  if (paused) return 'paused';
   if (running && isDown) return 'stopped';
   if (!isOwn) return 'pool';
   if (!running) return 'planned';

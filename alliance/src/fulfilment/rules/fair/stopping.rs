@@ -40,10 +40,9 @@ impl State {
         let more = |seconds| seconds + share(seconds, OVERRUN_MIN_BP, WHOLE_BP);
         let early =
             share(lot.order.quantity, self.fulfilment_rules().early_overrun_bp.into(), WHOLE_BP).max(1);
-        let worked_s = if stated.splittable {
-            station.open.work_between(started_at, self.now)
-        } else {
-            self.now - started_at
+        let worked_s = match self.has(Feature::WorkedTime) {
+            true => self.worked_so_far_s(lot, k as usize),
+            false => self.elapsed_s(station, stated.splittable, started_at, self.now),
         };
         // The plant's own reports must not show that it is further on, or that the stated times hold.
         let is_early = i64::from(pieces) <= early && worked_s <= more(work_s(&claimed, early));

@@ -3,7 +3,7 @@
 use crate::cost::DueDatePenalty;
 use crate::view::View;
 use millpool_alliance::family::Family;
-use millpool_alliance::line::{Occupation, Phase, Station, Use};
+use millpool_alliance::line::{Occupation, Station, Use};
 use millpool_alliance::overtime::Call;
 use millpool_alliance::own::Seat;
 use millpool_alliance::registry::Plant;
@@ -146,7 +146,7 @@ impl<'a> Machine<'a> {
     fn of(state: View<'a>, station: &'a Station) -> Self {
         let due = station.line.iter().take_while(|work| work.start <= state.now());
         let is_over = |work: &Occupation| work.purpose == Use::Tooling && work.end <= state.now();
-        let started = due.filter(|work| work.phase != Phase::Planned || is_over(work));
+        let started = due.filter(|work| work.phase.has_begun() || is_over(work));
 
         Machine {
             station,

@@ -15,7 +15,8 @@ impl<'a> Queues<'a> {
         let first = self.steps.len();
         let begun = lot.steps.iter().rposition(|step| !step.is_planned()).map_or(0, |last| last + 1);
         let gap = lot.steps.iter().position(|step| step.place.is_none());
-        let planned = (0..lot.steps.len()).filter(|k| lot.steps[*k].is_planned());
+        let has_rest = |k: usize| lot.steps[k].pause().is_some_and(|pause| pause.left_s > 0);
+        let planned = (0..lot.steps.len()).filter(|k| lot.steps[*k].is_planned() || has_rest(*k));
 
         for k in planned.clone() {
             // A displaced lot has no slack to give before the gap, and is placed again after it.

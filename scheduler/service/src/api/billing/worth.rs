@@ -2,10 +2,9 @@
 
 use super::*;
 use crate::wire::narrow;
-use millpool_alliance::MachineId;
 use millpool_alliance::ledger::ownership::{Assumptions, YEAR_HOURS};
 use millpool_alliance::ledger::{AMOUNT_MAX_FEN, Kind, Totals, WHOLE_BP, share};
-use millpool_alliance::line::MachineState;
+use millpool_alliance::line::{MachineState, Station};
 use millpool_alliance::refusal::within;
 use millpool_alliance::registry::MachineClass;
 use millpool_alliance::totals::{Grain, Spent, UsageTotals};
@@ -20,26 +19,24 @@ fn named(kind: v1::AccountKind, id: String) -> Option<v1::Account> {
     (!id.is_empty()).then_some(v1::Account { kind: kind.into(), id })
 }
 
-fn utilisation(state: &State, machine: &MachineId, month: Month) -> v1::MachineIncome {
+/// Adds a machine's hours and utilisation to its charges.
+fn add_utilisation(income: &mut v1::MachineIncome, state: &State, station: &Station, month: Month) {
     let (time, mut usage) = (month.window(state.policy().commercial.offset_s()), UsageTotals::default());
-    state.tallies_of(machine, Grain::Day, time.start, time.end).values().for_each(|day| usage += &day.tally);
-    let works = |spent: Spent| matches!(spent.state, MachineState::Setup | MachineState::Producing);
-    let available_s = usage
-        .seconds_of(|spent| spent.lent || !matches!(spent.state, MachineState::Off | MachineState::Unknown));
-    let own_s = usage.seconds_of(|spent| !spent.in_hand && works(spent));
-    let shared_s = usage.seconds_of(|spent| {
-        spent.in_hand && (works(spent) || spent.lent && spent.state == MachineState::Unknown)
-    });
-    v1::MachineIncome {
-        machine_id: machine.to_string(),
-        name: state.stations().get(machine).map(|station| station.machine.name.clone()).unwrap_or_default(),
-        available_s,
-        own_s,
-        shared_s,
-        own_utilisation_bp: narrow(share(WHOLE_BP, own_s, available_s)),
-        gained_utilisation_bp: narrow(share(WHOLE_BP, shared_s, available_s)),
-        ..Default::default()
-    }
+    let days = state.tallies_of(station.id(), Grain::Day, time.start, time.end);
+    days.values().for_each(|day| usage += &day.tally);
+
+    // Without an agent, states are only derived from reports on pool work.
+    let has_agent = state.agents().get(&station.machine.plant).is_some();
+    let is_on = |spent: Spent| has_agent && !matches!(spent.state, MachineState::Off | MachineState::Unknown);
+    let works = |spent: Spent| has_agent && matches!(spent.state, MachineState::Setup | MachineState::Producing);
+    let unlent_s = usage.seconds_of(|spent| !spent.lent && is_on(spent)).max(usage.unlent_s);
+    let own_s = usage.seconds_of(|spent| !spent.in_hand && works(spent)).max(usage.own_s);
+
+    income.shared_s = income.charged_s.max(0);
+    income.available_s = (usage.seconds_of(|spent| spent.lent) + unlent_s).max(income.shared_s);
+    income.own_s = own_s.min(income.available_s - income.shared_s);
+    income.own_utilisation_bp = narrow(share(WHOLE_BP, income.own_s, income.available_s));
+    income.gained_utilisation_bp = narrow(share(WHOLE_BP, income.shared_s, income.available_s));
 }
 
 pub(crate) async fn get_machine_income(
@@ -54,7 +51,7 @@ pub(crate) async fn get_machine_income(
         let owners = seen.filter_map(|(id, _)| state.owner_of(id));
         let own = owners.filter(|owner| owner.member.as_str() == account.id()).map(|owner| owner.machine);
         let mut machines: BTreeMap<_, _> =
-            own.map(|id| (id.clone(), utilisation(state, &id, month))).collect();
+            own.map(|id| (id, v1::MachineIncome::default())).collect();
         let mut net_fen = ledger.totals(&account, month).total_fen;
         for entry in books.entries_of(month, 0, Filter::Account(&account)) {
             let (_, entry) = entry?;
@@ -66,6 +63,12 @@ pub(crate) async fn get_machine_income(
                 machine.income_fen -= posting.amount_fen;
                 machine.charged_s += entry.item.machine_s;
             }
+        }
+        for (id, income) in &mut machines {
+            let Some(station) = state.stations().get(id) else { continue };
+            income.machine_id = id.to_string();
+            income.name.clone_from(&station.machine.name);
+            add_utilisation(income, state, station, month);
         }
         Ok(v1::GetMachineIncomeResponse {
             header: books.header(),
@@ -176,7 +179,8 @@ mod tests {
         ] {
             at(&mut alliance, EIGHT + hours * HOUR, "m1", what);
         }
-        let shown = utilisation(&alliance.state, &machine_id("m1"), alliance.state.open_month());
+        let mut shown = v1::MachineIncome { charged_s: 2 * HOUR, ..Default::default() };
+        add_utilisation(&mut shown, &alliance.state, alliance.station("m1"), alliance.state.open_month());
         assert_eq!([shown.available_s, shown.own_s, shown.shared_s], [8 * HOUR, HOUR, 2 * HOUR]);
         assert_eq!([shown.own_utilisation_bp, shown.gained_utilisation_bp], [1250, 2500]);
     }

@@ -168,7 +168,7 @@ fn rows(
             break;
         }
         let mut bar = match work {
-            Work::Own(held) => own_bar(own, held),
+            Work::Own(held) => own_bar(state, own, held),
             Work::Pool(occupation) => pool_bar(state, caller, occupation).unwrap_or_default(),
         };
 
@@ -212,7 +212,7 @@ fn row(
     }
 }
 
-fn own_bar(own: &OwnPlan<'_>, held: &Held) -> v1::BoardBar {
+fn own_bar(state: &State, own: &OwnPlan<'_>, held: &Held) -> v1::BoardBar {
     let (lot, at) = own.step_of(held.task);
     let task = &lot.route[at];
     let (of, k) = own.whole_step(lot, at);
@@ -220,6 +220,8 @@ fn own_bar(own: &OwnPlan<'_>, held: &Held) -> v1::BoardBar {
         .runs(of, k)
         .position(|(run, _)| run.index == lot.index)
         .filter(|_| of.route[k].pieces_elsewhere > 0);
+    let station = task.machine.and_then(|m| own.station(m));
+    let is_paused = task.stage == Stage::Running && station.is_some_and(|station| state.runs_pool_job(station));
 
     v1::BoardBar {
         id: of.record.id().to_string(),
@@ -228,7 +230,8 @@ fn own_bar(own: &OwnPlan<'_>, held: &Held) -> v1::BoardBar {
         reference: of.order.reference.clone(),
         part: of.order.part.clone(),
         step_name: of.order.steps[k].name.clone(),
-        running: task.stage == Stage::Running,
+        running: task.stage == Stage::Running && !is_paused,
+        paused: is_paused,
         late: of.status < OwnStatus::OnTime,
         pinned: pin(own, of, k).is_some(),
         pin_is_broken: task.pin_is_broken(),
@@ -273,6 +276,7 @@ fn pool_bar(state: &State, caller: &Caller, occupation: &Occupation) -> Option<v
         reference: order.reference,
         part: order.details.unwrap_or_default().part,
         running: occupation.phase == Phase::Running,
+        paused: occupation.phase == Phase::Paused,
         due_s: lot.promise.by,
         quantity: order.quantity,
         late: state.is_in_doubt(lot, state.now()),

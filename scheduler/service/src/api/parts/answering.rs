@@ -282,11 +282,7 @@ fn read_answer(
         ..blank
     };
     // The automatic rule looks at all plants' shifts, and this plant's may be shorter.
-    let is_automatic = |step: &&mut v1::Operation| match step.pause() {
-        v1::PauseRule::Unspecified => request.fen_per_piece != 0 && !step.splittable,
-        rule => rule == v1::PauseRule::Automatic,
-    };
-    for step in work.route.iter_mut().filter(is_automatic) {
+    for step in work.route.iter_mut().filter(|step| step.pause() == v1::PauseRule::Automatic) {
         step.set_pause(v1::PauseRule::BetweenPieces);
     }
     Ok(PlantAnswer {

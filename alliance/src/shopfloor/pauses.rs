@@ -1,0 +1,325 @@
+//! Pausing and resuming pool work. Since format 21.
+//!
+//! A pause is reported, or follows from a reported start of other work on the machine. The operation
+//! stays started, with its count, its machine and its price. `rests` plans what is left of it.
+
+use super::expected_end::time_until;
+use super::worked::Cutoff;
+use crate::base::features::Feature;
+use crate::base::id::{BookingId, MachineId};
+use crate::base::refusal::{Reason, Refusal};
+use crate::base::window::{STAYS_S, TICK_S, ceil_tick, floor_tick};
+use crate::orders::booking::{Booking, Place, Progress};
+use crate::orders::order::AHEAD_MAX_S;
+use crate::orders::pause::Pause;
+use crate::schedule::line::{Occupation, Phase, Station, Use};
+use crate::schedule::rescheduling::Cause;
+use crate::state::State;
+use millpool_messages::msg;
+
+/// What a plant says when it pauses an operation.
+#[derive(Clone, Copy)]
+pub(super) struct PauseReport {
+    pub(super) at: i64,
+    /// 0 keeps the last count.
+    pub(super) pieces_good: u32,
+    pub(super) expected_until: i64,
+}
+
+impl State {
+    /// Whether an operation is paused.
+    pub(crate) fn is_paused(&self, id: &BookingId, operation: u32) -> bool {
+        let step = self.bookings().get(id).and_then(|lot| lot.steps.get(operation as usize));
+        step.is_some_and(|step| step.pause().is_some())
+    }
+
+    /// Whether a start would resume an operation. One that other work overtook before format 21 has no pause on record.
+    pub(super) fn can_resume(&self, id: &BookingId, operation: u32) -> bool {
+        let is_started =
+            self.bookings().get(id).is_some_and(|lot| lot.in_work().any(|(_, k)| k == operation));
+
+        is_started && self.last_in_hand(id, operation).is_none() && self.has(Feature::JobPauses)
+    }
+
+    /// Applies a reported pause. For an operation that is paused already, it corrects the count and the expected resumption.
+    pub(super) fn record_pause(
+        &mut self,
+        id: &BookingId,
+        operation: u32,
+        report: PauseReport,
+        cause: &Cause,
+    ) -> Result<(), Refusal> {
+        let (lot, place) = self.in_work(&cause.machine, id, operation)?;
+        if !self.is_paused(id, operation) {
+            let run_started_at = lot.steps[operation as usize].run_started_at().unwrap_or(0);
+            let at = self.plausible(report.at, run_started_at);
+            self.take_off(id, operation, at, self.planned_rest_s(id, operation, at));
+        }
+
+        let mut lot = Booking::clone(self.booking(id)?);
+        let k = operation as usize;
+        if let Progress::Running { pieces_good, .. } = &mut lot.steps[k].progress
+            && report.pieces_good > 0
+        {
+            *pieces_good = report.pieces_good;
+        }
+
+        let pace = self.step_pace(self.station(&place.machine)?, &lot, k, self.worked_so_far_s(&lot, k));
+        let by_count_s = pace.left_s(report.pieces_good.into(), None);
+        if let Some(pause) = lot.steps[k].pause_mut() {
+            // Whoever pauses a job says that it is not finished.
+            let by_plan_s = if pause.left_s > 0 { pause.left_s } else { pace.overdue_left_s(0) };
+            pause.left_s = by_count_s.unwrap_or(by_plan_s);
+            pause.expected_until = report.expected_until.clamp(0, self.now + AHEAD_MAX_S);
+        }
+
+        self.put_booking(lot);
+        self.changes.machines.insert(place.machine);
+        Ok(())
+    }
+
+    /// Pauses the pool work that ran on a machine when other work started there.
+    pub(crate) fn pause_running_work(&mut self, machine: &MachineId, at: i64) {
+        let Some(station) = self.stations().get(machine) else { return };
+        let running = station.line.iter().filter(|work| work.phase == Phase::Running && work.start <= at);
+        let operations: Vec<_> = running.filter_map(Occupation::operation).collect();
+
+        for (id, operation) in operations {
+            if !self.is_slot(&id) && self.has(Feature::JobPauses) {
+                self.pause_for_other_work(&id, operation, at);
+            }
+        }
+    }
+
+    /// Pauses work whose start was reported late, if other work has started on its machine since.
+    pub(crate) fn pause_if_overtaken(&mut self, id: &BookingId, operation: u32) -> Option<()> {
+        let lot = self.bookings().get(id).filter(|lot| !lot.order.is_slot())?;
+        let step = lot.steps.get(operation as usize).filter(|step| step.pause().is_none())?;
+        let (Progress::Running { .. }, Some(place)) = (&step.progress, &step.place) else { return None };
+        let station = self.stations().get(&place.machine)?;
+
+        let others = station.line.iter().filter(|work| work.phase.has_begun() && !work.is_of(id, operation));
+        let own_start = self.ask_own_step_running(station.id()).map(|(.., start)| start);
+        let starts = others.map(|work| work.start).chain(own_start);
+        let next_start = starts.filter(|start| *start > place.start).min()?;
+
+        self.has(Feature::JobPauses).then(|| self.pause_for_other_work(id, operation, next_start))
+    }
+
+    fn pause_for_other_work(&mut self, id: &BookingId, operation: u32, at: i64) {
+        let left_s = self.planned_rest_s(id, operation, at);
+        let may_be_finished = left_s <= STAYS_S
+            || self.ask_has_held_report(*id, operation)
+            || self.is_end_only_a_guess(id, operation, at);
+
+        self.take_off(id, operation, at, if may_be_finished { 0 } else { left_s });
+    }
+
+    /// The work from a time until an operation's expected end.
+    fn planned_rest_s(&self, id: &BookingId, operation: u32, at: i64) -> i64 {
+        let place = self.bookings().get(id).and_then(|lot| lot.steps[operation as usize].place.as_ref());
+        let station = place.and_then(|place| self.stations().get(&place.machine));
+
+        place.zip(station).map_or(0, |(place, station)| time_until(station, floor_tick(at), place.end))
+    }
+
+    /// Whether an operation has had its planned time, and its plant has not said that it takes longer.
+    fn is_end_only_a_guess(&self, id: &BookingId, operation: u32, at: i64) -> bool {
+        let (Some(lot), k) = (self.bookings().get(id), operation as usize) else { return false };
+        let step = &lot.steps[k];
+        let has_news = step.pieces_so_far() > 0 || self.named_end(*id, operation) > at;
+
+        !has_news
+            && self.worked_s(lot, k, Cutoff::count(at)) >= self.stated_s(lot, k, lot.pieces_for(operation))
+    }
+
+    /// Begins a pause. The machine's time so far is spent, and it stays set up.
+    fn take_off(&mut self, id: &BookingId, operation: u32, at: i64, left_s: i64) -> Option<()> {
+        let mut lot = Booking::clone(self.bookings().get(id)?);
+        let step = &mut lot.steps[operation as usize];
+        let since = at.max(step.run_started_at()?);
+        step.begin_pause(Pause { since, resumed_at: None, expected_until: 0, left_s, setup_s: 0 });
+
+        let place = step.place.as_mut()?;
+        place.end = place.end.min(floor_tick(since)).max(place.start);
+        let Place { machine, end, .. } = place.clone();
+        self.put_booking(lot);
+
+        self.edit_occupation(&machine, id, operation, |spent| {
+            spent.end = spent.end.min(end).max(spent.start);
+            spent.phase = Phase::Done;
+            spent.purpose = Use::Tooling;
+        });
+        self.note_named_end(*id, operation, 0);
+        self.put_down(&machine, (*id, operation), since);
+        Some(())
+    }
+
+    /// Puts a paused operation back on its machine.
+    pub(super) fn resume(
+        &mut self,
+        id: &BookingId,
+        operation: u32,
+        at: i64,
+        cause: &Cause,
+    ) -> Result<(), Refusal> {
+        let (_, place) = self.in_work(&cause.machine, id, operation)?;
+        let machine = &place.machine;
+        if *machine != cause.machine {
+            let accepted =
+                msg!("accepted-paused-machine", "{machine}, on which the operation was paused", machine);
+            return Err(Refusal::of_field(Reason::WrongStatus, "machine_id", &cause.machine, accepted));
+        }
+        if !self.is_paused(id, operation) {
+            self.take_off(id, operation, place.end.min(self.now), 0);
+        }
+
+        let k = operation as usize;
+        let paused_at = self.booking(id)?.steps[k].pause().map_or(0, |pause| pause.since);
+        let at = self.plausible(at, paused_at);
+        self.lift_rest(machine, id, operation);
+        self.pause_running_work(machine, at);
+
+        let mut lot = Booking::clone(self.booking(id)?);
+        let station = self.station(machine)?;
+        let setup_s = self.second_setup_s(station, &lot, k, at).min(at - paused_at);
+        let work = self.resumed_work(station, &lot, k, floor_tick(at), setup_s);
+        if let Some(pause) = lot.steps[k].pause_mut() {
+            pause.resumed_at = Some(at);
+            pause.setup_s = setup_s;
+        }
+        lot.steps[k].place = Some(Place { start: work.start, end: work.end, ..place.clone() });
+        self.put_booking(lot);
+
+        self.hand_over(machine, id, operation, at);
+        self.on_operation_starting(machine, at);
+        self.occupy(machine, work);
+        self.put_in_hand(machine, (*id, operation), at);
+        self.resolve_conflicts([machine.clone()].into(), [*id].into(), cause);
+        Ok(())
+    }
+
+    fn resumed_work(
+        &self,
+        station: &Station,
+        lot: &Booking,
+        k: usize,
+        start: i64,
+        setup_s: i64,
+    ) -> Occupation {
+        let step = &lot.steps[k];
+        let left_s = match step.pause().map_or(0, |pause| pause.left_s) {
+            0 => {
+                let pace = self.step_pace(station, lot, k, self.worked_so_far_s(lot, k));
+                pace.overdue_left_s(step.pieces_so_far().into())
+            }
+            left_s => left_s,
+        };
+
+        Occupation { phase: Phase::Running, ..self.rest_at(station, lot, k, start, left_s + setup_s) }
+    }
+
+    /// The changeover and the setup that an operation repeats if it resumes at a time.
+    pub(super) fn second_setup_s(&self, station: &Station, lot: &Booking, k: usize, at: i64) -> i64 {
+        let wanted = &lot.order.route[k];
+        let is_before = |work: &&Occupation| work.start <= at && !work.is_of(&lot.id, k as u32);
+        let mounted = station.line.iter().rfind(is_before).map(|work| work.family).or(station.family);
+        let family = station.machine.family_for(&wanted.setup_family);
+
+        station.machine.changeover_s(mounted.as_deref(), family)
+            + wanted.setup_s.min(self.worked_so_far_s(lot, k))
+    }
+
+    /// Applies a progress report on a paused operation. One that shows new work resumes it, if its machine is free.
+    pub(super) fn record_progress_in_pause(
+        &mut self,
+        id: &BookingId,
+        operation: u32,
+        report: PauseReport,
+        names_end: bool,
+        cause: &Cause,
+    ) -> Result<(), Refusal> {
+        let (lot, place) = self.in_work(&cause.machine, id, operation)?;
+        let step = &lot.steps[operation as usize];
+        let Some(pause) = step.pause().copied() else { return Ok(()) };
+
+        let is_later = self.plausible(report.at, 0) > pause.since + TICK_S;
+        let has_worked = is_later && (names_end || report.pieces_good > step.pieces_so_far());
+        match self.unreported_resumption(&lot, operation, report.pieces_good.into(), report.at) {
+            Some(at) if has_worked && place.machine == cause.machine => self.resume(id, operation, at, cause),
+            _ if report.pieces_good == 0 => Ok(()),
+            _ => {
+                let correction = PauseReport { expected_until: pause.expected_until, ..report };
+                self.record_pause(id, operation, correction, cause)
+            }
+        }
+    }
+
+    /// Ends the pause of an operation that is reported to be finished with `pieces`, or with all if that is 0.
+    pub(super) fn end_pause_by_finish(
+        &mut self,
+        id: &BookingId,
+        operation: u32,
+        pieces: i64,
+        at: i64,
+        cause: &Cause,
+    ) -> Result<(), Refusal> {
+        let (lot, place) = self.in_work(&cause.machine, id, operation)?;
+        let pieces = if pieces > 0 { pieces } else { lot.pieces_for(operation) };
+
+        if let Some(resumed_at) =
+            self.unreported_resumption(&lot, operation, pieces, at).filter(|it| *it < at)
+        {
+            return self.resume(
+                id,
+                operation,
+                resumed_at,
+                &Cause { machine: place.machine, ..cause.clone() },
+            );
+        }
+
+        self.lift_rest(&place.machine, id, operation);
+        let mut lot = Booking::clone(self.booking(id)?);
+        let step = &mut lot.steps[operation as usize];
+        step.pauses.retain(|pause| pause.since < at);
+        if let Some(pause) = step.pause_mut() {
+            pause.resumed_at = Some(at);
+        }
+        self.put_booking(lot);
+        Ok(())
+    }
+
+    /// When a paused operation must have resumed to have `pieces` by a time: as late as their stated time allows, and after
+    /// the machine's other work. None while that work is running.
+    fn unreported_resumption(&self, lot: &Booking, operation: u32, pieces: i64, at: i64) -> Option<i64> {
+        let k = operation as usize;
+        let pause = lot.steps[k].pause()?;
+        let station = self.stations().get(&lot.steps[k].place.as_ref()?.machine)?;
+        let at = self.plausible(at, 0);
+        let free_since = self.machine_free_since(station)?.max(pause.since);
+
+        let needed_s = (self.stated_s(lot, k, pieces) - self.worked_so_far_s(lot, k)).min(pause.left_s);
+        let work_s = if needed_s > 0 { needed_s + self.second_setup_s(station, lot, k, at) } else { 0 };
+        Some(station.open.go_back(at, work_s).max(free_since).min(at))
+    }
+
+    /// When the last reported work on a machine ended; None while some is running.
+    fn machine_free_since(&self, station: &Station) -> Option<i64> {
+        let is_busy = station.line.iter().any(|work| work.phase == Phase::Running)
+            || self.ask_own_step_running(station.id()).is_some();
+        let stretches = self.accounts().get(station.id()).into_iter().flat_map(|account| account.stretches());
+        let pool_end = stretches.filter(|(stretch, _)| stretch.in_hand.is_some()).map(|(_, end)| end).max();
+
+        (!is_busy).then(|| pool_end.max(self.ask_last_own_finish(station)).unwrap_or(0))
+    }
+
+    /// Changes the rest of a paused operation whose agreed times have changed by so much.
+    pub(crate) fn prolong_paused_work(&mut self, id: &BookingId, operation: u32, added_s: i64) -> Option<()> {
+        let mut lot = Booking::clone(self.bookings().get(id)?);
+        let pause = lot.steps[operation as usize].pause_mut()?;
+
+        pause.left_s = ceil_tick((pause.left_s + added_s).max(0));
+        self.put_booking(lot);
+        Some(())
+    }
+}

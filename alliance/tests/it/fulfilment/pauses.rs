@@ -1,0 +1,473 @@
+//! Pausing and resuming pool jobs, and the time that counts as worked.
+
+use super::shop::*;
+use millpool_alliance::calendar::Calendar;
+use millpool_alliance::disturbance::DisturbanceCause;
+use millpool_alliance::line::Phase;
+use millpool_alliance::offer::Shift;
+use millpool_alliance::own::{OwnChange, OwnOrder, OwnStep, PlantSettings, Stage};
+use millpool_alliance::planning::Planning;
+use millpool_alliance::registry::MachineClass;
+use millpool_alliance::totals::Grain;
+use millpool_alliance::{Format, Operation};
+use proptest::prelude::*;
+
+/// A local time, in days after Monday.
+fn on(day: i64, hour: i64) -> i64 {
+    MONDAY + day * DAY + (hour - 8) * HOUR
+}
+
+/// Plant b works from 08:00 to 17:00 on weekdays, and lends its mill on these days at 120 CNY an hour.
+fn shop_lending(days: impl IntoIterator<Item = i64>) -> Shop {
+    let mut shop = Shop::new();
+    shop.withdraw_offer("b");
+    let windows: Vec<_> = days.into_iter().map(|day| (on(day, 8), on(day, 17))).collect();
+    shop.run("b", Command::CreateOffer(offer("days", "b", &windows))).unwrap();
+
+    let plant = PlantId::trusted("b");
+    let shifts = vec![Shift { weekdays: (1..=5).collect(), start_minute: 8 * 60, end_minute: 17 * 60 }];
+    let calendar = Planning::PutCalendar {
+        zone: shop.alliance.state.zone_offsets(&plant, MONDAY).unwrap(),
+        calendar: Calendar { plant, shifts, days: Vec::new(), revision: 0 },
+        expected_revision: 0,
+        accept_disturbance: false,
+    };
+    shop.run("b", Command::Planning(calendar.into())).unwrap();
+    shop
+}
+
+fn shop() -> Shop {
+    shop_lending((0..26).filter(|day| day % 7 < 5))
+}
+
+/// Pieces of an hour each, which may pause between them.
+fn bolts(quantity: i64, setup_s: i64) -> Order {
+    let step = Operation {
+        setup_s,
+        splittable: true,
+        between_pieces: true,
+        ..operation(MachineClass::Mill, "a", 60)
+    };
+    Order { quantity, due: on(18, 17), ..order(vec![step]) }
+}
+
+fn unpausable(quantity: i64) -> Order {
+    Order { route: vec![operation(MachineClass::Mill, "a", 60)], ..bolts(quantity, 0) }
+}
+
+fn book(shop: &mut Shop, order: Order, start: i64) -> BookingId {
+    shop.book(order, &[("b", start)]);
+    shop.id
+}
+
+fn paused(booking: BookingId, pieces_good: u32) -> Happening {
+    Happening::Paused { booking, operation: 0, pieces_good, expected_until: 0 }
+}
+
+fn counted(booking: BookingId, pieces_good: u32) -> Happening {
+    Happening::Progress { booking, operation: 0, pieces_good, expected_end: 0, left: None }
+}
+
+#[track_caller]
+fn tell(shop: &mut Shop, at: i64, what: Happening) {
+    shop.until(at);
+    shop.report_dated("b", what, (0, 0), true).unwrap();
+}
+
+fn times(shop: &Shop, id: BookingId) -> (i64, i64) {
+    let (_, start, end) = shop.alliance.place(&id, 0).unwrap();
+    (start, end)
+}
+
+fn paid_s(shop: &Shop, id: BookingId) -> i64 {
+    let usage = shop.alliance.state.work(id, 0).unwrap().usage.unwrap();
+    usage.setup_s + usage.run_s
+}
+
+fn running(shop: &Shop) -> Vec<BookingId> {
+    let line = shop.alliance.station("b").line.iter().filter(|work| work.phase == Phase::Running);
+    line.filter_map(|work| Some(work.operation()?.0)).collect()
+}
+
+/// Enters an own order of so many hours on the mill.
+fn add_own(shop: &mut Shop, reference: &str, hours: u32, reports_progress: bool) -> BookingId {
+    let (member, plant) = (MemberId::trusted("b"), PlantId::trusted("b"));
+    let steps = vec![OwnStep::on(&["b"], 0, 3_600_000)];
+    let change = OwnChange {
+        plants: vec![PlantSettings { plant: plant.clone(), reports_progress }],
+        orders: vec![OwnOrder::new(reference, plant, hours, on(11, 17), steps).into()],
+        ..OwnChange::default()
+    };
+
+    let edit = shop.alliance.state.own_edit(&member, change).unwrap();
+    shop.run("b", Command::OwnEdit(edit.into())).unwrap();
+    shop.alliance.state.own_plan(&member).unwrap().find(reference).unwrap().record.id()
+}
+
+fn own_task(shop: &Shop, id: BookingId) -> millpool_alliance::own::Task {
+    let own = shop.alliance.state.own_plan(&MemberId::trusted("b")).unwrap();
+    own.numbered(id.own_number().unwrap()).unwrap().route[0]
+}
+
+/// Eight bolts have run since Tuesday at 08:00.
+fn running_bolts(setup_s: i64) -> (Shop, BookingId) {
+    let mut shop = shop();
+    let id = book(&mut shop, bolts(8, setup_s), on(1, 8));
+    tell(&mut shop, on(1, 8), started(&id, 0));
+    (shop, id)
+}
+
+#[test]
+fn an_own_start_pauses_the_pool_job_and_the_buyer_does_not_pay_for_it() {
+    let (mut shop, id) = running_bolts(0);
+    tell(&mut shop, on(1, 10), counted(id, 2));
+    let rush = add_own(&mut shop, "RUSH", 3, true);
+
+    tell(&mut shop, on(1, 10), started(&rush, 0));
+    assert_eq!(own_task(&shop, rush).end, on(1, 13));
+    assert_eq!(times(&shop, id), (on(1, 13), on(2, 10)));
+    assert_eq!((running(&shop), shop.alliance.booking(&id).steps[0].pieces_so_far()), (vec![], 2));
+
+    tell(&mut shop, on(1, 13), made(rush, 0, 3, 0));
+    tell(&mut shop, on(1, 13), started(&id, 0));
+    tell(&mut shop, on(1, 16), made(id, 0, 8, 0));
+    assert_eq!((paid_s(&shop, id), shop.fen(["bo"])), (5 * HOUR, [60_000]));
+
+    let t = shop.t();
+    let told = t.timeline.iter().map(|event| event.summary.id());
+    let told: Vec<_> =
+        told.filter(|id| ["event-started", "event-paused", "event-resumed"].contains(id)).collect();
+    assert_eq!(told, ["event-started", "event-paused", "event-resumed"]);
+}
+
+#[test]
+fn a_rest_follows_the_own_step_that_overruns_or_ends_early() {
+    let (mut shop, id) = running_bolts(0);
+    shop.until(on(1, 10));
+    let rush = add_own(&mut shop, "RUSH", 3, true);
+    tell(&mut shop, on(1, 10), started(&rush, 0));
+
+    tell(&mut shop, on(1, 11), progress(&rush, 0, on(1, 15)));
+    assert_eq!((own_task(&shop, rush).end, times(&shop, id).0), (on(1, 15), on(1, 15)));
+
+    tell(&mut shop, on(1, 14), made(rush, 0, 3, 0));
+    assert_eq!(times(&shop, id).0, on(1, 14));
+}
+
+#[test]
+fn the_plant_bears_the_second_setup() {
+    let (mut shop, id) = running_bolts(HOUR);
+    let maximum = shop.alliance.booking(&id).promise.clone();
+
+    tell(&mut shop, on(1, 11), paused(id, 2));
+    tell(&mut shop, on(2, 8), started(&id, 0));
+    assert_eq!(times(&shop, id), (on(2, 8), on(2, 15)));
+
+    tell(&mut shop, on(2, 14), made(id, 0, 8, 0));
+    assert_eq!(paid_s(&shop, id), 8 * HOUR, "three hours, and six less the setup");
+    assert_eq!(shop.alliance.booking(&id).promise, maximum);
+}
+
+#[test]
+fn a_pause_by_mistake_costs_no_more_than_its_length() {
+    let (mut shop, id) = running_bolts(HOUR);
+
+    tell(&mut shop, on(1, 11), paused(id, 0));
+    tell(&mut shop, on(1, 11) + MINUTE, started(&id, 0));
+    tell(&mut shop, on(1, 16), made(id, 0, 8, 0));
+
+    assert_eq!(paid_s(&shop, id), 8 * HOUR - 2 * MINUTE);
+}
+
+#[test]
+fn two_starts_never_leave_two_jobs_running() {
+    let (mut shop, first) = running_bolts(0);
+    let second = book(&mut shop, bolts(2, 0), on(3, 8));
+
+    tell(&mut shop, on(1, 10), started(&second, 0));
+    assert_eq!(running(&shop), [second]);
+    assert_eq!(times(&shop, first), (on(1, 12), on(2, 9)));
+
+    tell(&mut shop, on(1, 11), started(&first, 0));
+    assert_eq!(running(&shop), [first]);
+    assert_eq!(times(&shop, second), (on(2, 8), on(2, 9)));
+}
+
+#[test]
+fn a_start_that_is_reported_late_is_paused_by_the_later_one() {
+    let mut shop = shop();
+    let early = book(&mut shop, bolts(4, 0), on(1, 8));
+    let late = book(&mut shop, bolts(2, 0), on(1, 12));
+    tell(&mut shop, on(1, 10), started(&late, 0));
+
+    shop.until(on(1, 11));
+    shop.report_dated("b", started(&early, 0), (0, on(1, 8)), true).unwrap();
+    assert_eq!(running(&shop), [late]);
+
+    shop.report_dated("b", made(early, 0, 4, 0), (0, on(1, 9) + 30 * MINUTE), true).unwrap();
+    assert_eq!(paid_s(&shop, early), 90 * MINUTE);
+    assert!(shop.alliance.booking(&early).steps[0].pauses.is_empty());
+}
+
+#[test]
+fn a_forgotten_finish_holds_no_time_and_earns_none() {
+    let mut shop = shop();
+    let first = book(&mut shop, bolts(2, 0), on(1, 8));
+    let second = book(&mut shop, bolts(3, 0), on(1, 10));
+    tell(&mut shop, on(1, 8), started(&first, 0));
+
+    tell(&mut shop, on(1, 10), started(&second, 0));
+    assert_eq!(shop.alliance.state.overtaken(shop.alliance.station("b")).count(), 1);
+
+    tell(&mut shop, on(1, 13), made(second, 0, 3, 0));
+    tell(&mut shop, on(1, 16), made(first, 0, 2, 0));
+    assert_eq!(paid_s(&shop, first), 2 * HOUR);
+}
+
+#[test]
+fn a_finish_without_a_resumption_earns_the_rest_in_the_time_that_was_free() {
+    for (finished_at, hours) in [(on(1, 15), 4), (on(3, 12), 8)] {
+        let (mut shop, id) = running_bolts(0);
+        shop.until(on(1, 10));
+        let rush = add_own(&mut shop, "RUSH", 3, true);
+
+        tell(&mut shop, on(1, 10), started(&rush, 0));
+        tell(&mut shop, on(1, 13), made(rush, 0, 3, 0));
+        tell(&mut shop, finished_at, made(id, 0, 8, 0));
+        assert_eq!(paid_s(&shop, id), hours * HOUR);
+    }
+}
+
+#[test]
+fn assumed_progress_pauses_nothing() {
+    let mut shop = shop();
+    let id = book(&mut shop, bolts(2, 0), on(1, 8));
+    tell(&mut shop, on(1, 8), started(&id, 0));
+    add_own(&mut shop, "NEXT", 3, false);
+
+    shop.until(on(1, 14));
+    assert_eq!(running(&shop), [id]);
+    assert!(shop.alliance.booking(&id).steps[0].pauses.is_empty());
+}
+
+#[test]
+fn a_pause_that_the_order_forbids_is_questioned_and_then_believed() {
+    let mut shop = shop();
+    let id = book(&mut shop, unpausable(6), on(1, 8));
+    tell(&mut shop, on(1, 8), started(&id, 0));
+    shop.until(on(1, 14) - 3 * HOUR);
+
+    assert_eq!(shop.report("b", paused(id, 3)).unwrap_err().field, "confirmed");
+    assert_eq!(running(&shop), [id]);
+
+    let until = Happening::Paused { booking: id, operation: 0, pieces_good: 3, expected_until: on(1, 15) };
+    shop.report_dated("b", until, (0, 0), true).unwrap();
+    assert_eq!(times(&shop, id), (on(2, 8), on(2, 11)), "its rest needs one window");
+}
+
+#[test]
+fn a_pause_names_its_limits() {
+    let (mut shop, id) = running_bolts(0);
+    shop.until(on(1, 10));
+
+    assert_eq!(shop.report("b", paused(id, 9)).unwrap_err().field, "paused.pieces_good");
+    assert_eq!(shop.report_dated("b", paused(id, 1), (0, on(1, 7)), true).unwrap_err().field, "at_s");
+    assert_eq!(shop.report("c", paused(id, 1)).unwrap_err().reason, Reason::UnknownId);
+
+    shop.report("b", paused(id, 2)).unwrap();
+    assert_eq!(shop.report_dated("b", started(&id, 0), (0, on(1, 9)), true).unwrap_err().field, "at_s");
+}
+
+#[test]
+fn a_pause_needs_format_21() {
+    let mut shop = Shop::in_format(Format::V20, Default::default());
+    let id = book(&mut shop, bolts(8, 0), SOON);
+    tell(&mut shop, SOON, started(&id, 0));
+
+    assert!(shop.report("b", paused(id, 1)).is_err());
+    shop.run("op", Command::RaiseFormat { to: Format::NEWEST }).unwrap();
+    shop.report("b", paused(id, 1)).unwrap();
+}
+
+#[test]
+fn a_rest_that_nobody_resumes_slips_and_its_plant_is_the_cause() {
+    let mut shop = shop();
+    let id = book(&mut shop, Order { due: on(2, 17), ..bolts(8, 0) }, on(1, 8));
+    tell(&mut shop, on(1, 8), started(&id, 0));
+    tell(&mut shop, on(1, 10), paused(id, 2));
+
+    shop.until(on(1, 10) + 29 * MINUTE);
+    assert_eq!(times(&shop, id).0, on(1, 10));
+
+    shop.until(on(2, 13));
+    assert_eq!(times(&shop, id), (on(2, 13), on(3, 10)));
+    let last = shop.alliance.booking(&id).disturbances.last().cloned().unwrap();
+    assert_eq!((last.cause, last.machine), (Some(DisturbanceCause::JobPaused), machine_id("b")));
+}
+
+#[test]
+fn a_paused_job_can_be_cancelled_stopped_or_scrapped() {
+    let paused_bolts = || {
+        let (mut shop, id) = running_bolts(0);
+        tell(&mut shop, on(1, 10), paused(id, 2));
+        shop.until(on(1, 15));
+        (shop, id)
+    };
+    let holds_time = |shop: &Shop| shop.alliance.station("b").line.iter().any(|work| work.end > on(1, 15));
+
+    let (mut shop, id) = paused_bolts();
+    shop.cancel("op").unwrap();
+    assert_eq!((paid_s(&shop, id), holds_time(&shop)), (2 * HOUR, false));
+
+    let (mut shop, id) = paused_bolts();
+    shop.on_job("b", Action::StopJob, "b").unwrap();
+    assert_eq!((paid_s(&shop, id), holds_time(&shop)), (2 * HOUR, false));
+
+    let (mut shop, id) = paused_bolts();
+    shop.report("b", scrapped(&id, 0)).unwrap();
+    assert!(shop.alliance.booking(&id).steps[0].pauses.is_empty() && !holds_time(&shop));
+}
+
+#[test]
+fn an_own_step_pauses_for_a_pool_start_and_resumes_by_its_own() {
+    let mut shop = shop();
+    let id = book(&mut shop, bolts(4, 0), on(2, 8));
+    let own = add_own(&mut shop, "OWN", 5, true);
+    tell(&mut shop, on(1, 8), started(&own, 0));
+    tell(&mut shop, on(1, 10), started(&id, 0));
+
+    tell(&mut shop, on(1, 11), started(&own, 0));
+    assert_eq!((running(&shop), own_task(&shop, own).end), (vec![], on(1, 14)));
+    assert_eq!(times(&shop, id), (on(1, 14), on(1, 17)));
+
+    tell(&mut shop, on(1, 12), paused(own, 3));
+    let task = own_task(&shop, own);
+    assert_eq!((task.stage, task.pieces), (Stage::Waiting, 2));
+    assert_eq!(times(&shop, id).0, on(1, 12));
+}
+
+#[test]
+fn a_closed_night_is_not_paid_whatever_the_pause_rule() {
+    for order in [unpausable(6), bolts(6, 0)] {
+        let mut shop = shop();
+        let id = book(&mut shop, order, on(1, 8));
+
+        tell(&mut shop, on(1, 16), started(&id, 0));
+        tell(&mut shop, on(2, 11), made(id, 0, 6, 0));
+        assert_eq!((paid_s(&shop, id), shop.fen(["bo"])), (4 * HOUR, [48_000]));
+    }
+}
+
+#[test]
+fn hours_that_are_not_lent_count_only_where_a_report_shows_work() {
+    let cases = [
+        ("a finish in a shift that is not lent", (on(0, 15), on(1, 12)), 6),
+        ("a start in one", (on(1, 15), on(2, 12)), 6),
+        ("a whole day in between", (on(0, 12), on(2, 12)), 9),
+        ("an evening", (on(2, 8), on(2, 19)), 11),
+        ("a finish before the next shift, by the stated time", (on(2, 8), on(3, 7)), 12),
+        ("a start late in the evening, likewise", (on(2, 20), on(4, 10)), 12),
+    ];
+
+    for (name, (start, end), hours) in cases {
+        let mut shop = shop_lending([0, 2, 3, 4, 7]);
+        let id = book(&mut shop, bolts(12, 0), on(0, 9));
+
+        tell(&mut shop, start, started(&id, 0));
+        tell(&mut shop, end, made(id, 0, 12, 0));
+        assert_eq!(paid_s(&shop, id), hours * HOUR, "{name}");
+    }
+}
+
+#[test]
+fn a_breakdown_in_a_pause_or_a_night_is_deducted_once() {
+    let (mut shop, id) = running_bolts(0);
+
+    tell(&mut shop, on(1, 9), down(0));
+    tell(&mut shop, on(1, 10), paused(id, 1));
+    tell(&mut shop, on(1, 12), Happening::Up);
+    tell(&mut shop, on(1, 13), started(&id, 0));
+    tell(&mut shop, on(1, 16), down(0));
+    tell(&mut shop, on(2, 9), Happening::Up);
+    tell(&mut shop, on(2, 12), made(id, 0, 8, 0));
+
+    assert_eq!(paid_s(&shop, id), 7 * HOUR);
+}
+
+#[test]
+fn nights_are_left_out_of_a_job_that_runs_for_weeks() {
+    let mut shop = shop();
+    let id = book(&mut shop, Order { due: on(25, 17), ..bolts(100, 0) }, on(1, 8));
+    tell(&mut shop, on(1, 8), started(&id, 0));
+
+    for day in [3, 9] {
+        tell(&mut shop, on(day, 9), down(0));
+        tell(&mut shop, on(day, 10), Happening::Up);
+    }
+    tell(&mut shop, on(15, 17), made(id, 0, 100, 0));
+
+    assert_eq!(paid_s(&shop, id), (11 * 9 - 2) * HOUR);
+}
+
+#[test]
+fn own_work_stays_in_the_tallies_after_the_plan_has_forgotten_it() {
+    for reports_progress in [true, false] {
+        let mut shop = shop_lending([0]);
+        shop.until(on(1, 7));
+        let own = add_own(&mut shop, "OWN", 12, reports_progress);
+        if reports_progress {
+            tell(&mut shop, on(1, 8), started(&own, 0));
+            tell(&mut shop, on(2, 11), made(own, 0, 12, 0));
+        }
+
+        for day in [3, 6, 20] {
+            shop.until(on(day, 12));
+            let days = shop.alliance.state.tallies_of(&machine_id("b"), Grain::Day, on(-1, 0), on(3, 0));
+            assert_eq!(days.values().map(|day| day.tally.own_s).sum::<i64>(), 12 * HOUR, "day {day}");
+            assert!(days.values().map(|day| day.tally.unlent_s).sum::<i64>() >= 18 * HOUR);
+        }
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 48, failure_persistence: None, ..ProptestConfig::default() })]
+
+    /// Each entry is also held against the invariants and the ledger's auditor.
+    #[test]
+    fn no_reports_leave_two_jobs_running_or_pay_an_hour_twice(
+        reports in prop::collection::vec((0..5_usize, 0..8_u32, 0..240_i64, 0..3_i64), 1..40),
+    ) {
+        let mut shop = shop();
+        let pool = [(bolts(8, 1800), on(1, 8)), (unpausable(3), on(2, 8)), (bolts(4, 0), on(2, 12))]
+            .map(|(order, start)| book(&mut shop, order, start));
+        let own = ["A", "B"].map(|reference| add_own(&mut shop, reference, 3, true));
+        shop.until(on(1, 8));
+
+        for (job, kind, minutes, late_hours) in reports {
+            let id = if job < 3 { pool[job] } else { own[job - 3] };
+            let what = match kind {
+                0..=2 => started(&id, 0),
+                3 => paused(id, 1),
+                4 => counted(id, 2),
+                5 => made(id, 0, [8, 3, 4, 3, 3][job], 0),
+                6 if job < 2 => down(0),
+                _ => Happening::Up,
+            };
+            shop.until(shop.alliance.now + minutes * MINUTE);
+            let at = if late_hours == 2 && kind < 4 { shop.alliance.now - HOUR } else { 0 };
+            drop(shop.report_dated("b", what, (0, at), true));
+
+            let is_running = |id: &&BookingId| {
+                let step = &shop.alliance.booking(id).steps[0];
+                !step.is_planned() && !step.is_finished() && step.pause().is_none()
+            };
+            prop_assert!(pool.iter().filter(is_running).count() <= 1);
+        }
+
+        let usages = pool.iter().filter_map(|id| shop.alliance.state.work(*id, 0)?.usage);
+        let measured = usages.filter(|usage| usage.source == millpool_alliance::ledger::Source::Manual);
+        let minimum_pay_s = 15 * HOUR / 5;
+        let paid_s: i64 = measured.map(|usage| usage.setup_s + usage.run_s).sum();
+        prop_assert!(paid_s <= shop.alliance.now - on(1, 7) + minimum_pay_s);
+    }
+}
