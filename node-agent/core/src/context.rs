@@ -267,6 +267,7 @@ impl<W: Watched> Monitor<W> {
             report.machine_state = state_name(history.state()).to_owned();
             let operation = history.operation();
             report.operation = operation.map(|(booking, operation)| format!("{booking}/{operation}"));
+            report.work.take_if(|_| operation.is_none());
             report.program = program.map(|program| cut(&program, PROGRAM_LENGTH_MAX).to_owned());
             report.there = sight != Visibility::Lost;
             report.over = history.over().to_vec();

@@ -163,7 +163,9 @@ impl MachineReport {
                     let (pieces_good, expected_end_s) = (progress.pieces_good, progress.expected_end_s);
                     self.work = Some(Work { pieces_good, expected_end_s });
                 }
-                What::OperationFinished(_) | What::OperationScrapped(_) => self.work = None,
+                What::OperationPaused(_) | What::OperationFinished(_) | What::OperationScrapped(_) => {
+                    self.work = None
+                }
                 _ => {}
             }
         }

@@ -10,7 +10,7 @@ use crate::downtime::Downtime;
 use crate::event::{MachineEvent, Power, Time};
 use crate::fault::Fault;
 use crate::health::Over;
-use crate::job::by_hand::ManualFinish;
+use crate::job::by_hand::{ManualFinish, ManualPause};
 use crate::job::{self, JobTracker, Listed, Observation};
 use crate::manual_report::{ManualReport, ReportError};
 use crate::text::cut;
@@ -298,7 +298,7 @@ impl History {
         self.limit_times(now_ms);
         let options = self.options();
         self.record(now_ms, Observation::Time, events);
-        if let ManualReport::Count { operation, .. } | ManualReport::Finish { operation, .. } = word {
+        if let ManualReport::Count { operation, .. } | ManualReport::Pause { operation, .. } = word {
             self.follower.must_be_at_hand(operation.as_ref())?;
         }
         match word {
@@ -308,10 +308,14 @@ impl History {
             ManualReport::Count { good, end_ms, .. } => {
                 self.follower.count_by_hand(now_ms, *good, *end_ms, events)
             }
-            ManualReport::Finish { good, scrapped, energy_wh, at_ms, .. } => {
+            ManualReport::Pause { good, until_ms, at_ms, .. } => {
+                let pause = ManualPause { good: *good, until_ms: *until_ms, at_ms: *at_ms };
+                self.follower.pause_by_hand(now_ms, &pause, events)
+            }
+            ManualReport::Finish { operation, good, scrapped, energy_wh, at_ms } => {
                 let done =
                     ManualFinish { good: *good, scrapped: *scrapped, energy_wh: *energy_wh, at_ms: *at_ms };
-                self.follower.finish_by_hand(now_ms, &done, events)
+                self.follower.finish_named(now_ms, operation.as_ref(), &done, events)
             }
             ManualReport::Scrap { operation, reason, at_ms } => {
                 self.follower.scrap_by_hand(now_ms, operation.as_ref(), reason, *at_ms, events)

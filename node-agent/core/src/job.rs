@@ -12,6 +12,8 @@
 //!
 //! Where the machine itself lists jobs, that list decides: `listed.rs`. The plant's own orders give way to pool work: `own.rs`.
 //!
+//! A job can be taken off the machine and resumed later: `pause.rs`.
+//!
 //! Manual reports ([`by_hand`]) override all of this. While a machine is reported down, its activity is the plant's own
 //! work: the current operation waits, and none starts.
 //!
@@ -29,6 +31,7 @@ mod energy;
 mod evidence;
 mod listed;
 mod own;
+mod pause;
 mod start;
 mod target;
 mod uncounted;
@@ -42,6 +45,7 @@ use energy::Energy;
 pub use listed::{Listed, Standing};
 use millpool_proto::v1::agent_event::What;
 use millpool_proto::v1::{DispatchItem, MachineState, OperationFinished, OperationProgress};
+use pause::PausedJob;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use uncounted::Uncounted;
@@ -75,7 +79,7 @@ pub struct Options {
 }
 
 /// The fields of a dispatch item that tracking uses.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Item {
     booking_id: String,
     operation: u32,
@@ -92,10 +96,16 @@ struct Item {
     /// It may pause while the machine is closed.
     #[serde(default)]
     splittable: bool,
-    /// It has begun, as far as the coordinator knows.
+    /// It has begun and is not paused, as far as the coordinator knows.
     #[serde(default)]
     begun: bool,
-    /// Other work has started since, so only a person can resume it.
+    /// It was started and then taken off the machine, as far as the coordinator knows.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    paused: bool,
+    /// The good pieces that the coordinator knows of.
+    #[serde(default)]
+    pieces_made: u32,
+    /// It is paused after all its planned time, so activity does not resume it.
     #[serde(default)]
     overtaken: bool,
     /// Its part has probably not arrived, so activity does not start it.
@@ -118,14 +128,21 @@ struct Item {
     power: Option<Power>,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Running {
     /// As it is listed now.
     item: Item,
     /// The planned end when it started. The currently listed end may come from an overestimate.
     #[serde(default)]
     planned_end_ms: i64,
+    /// Its start, moved later by the length of its pauses.
     started_ms: i64,
+    /// When it last resumed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    resumed_ms: Option<i64>,
+    /// It ran before this agent tracked it, so its whole time is unknown.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_untracked_runs: bool,
     /// Time spent producing, with short pauses, and unseen.
     #[serde(alias = "producing_ms")]
     worked_ms: i64,
@@ -239,8 +256,11 @@ pub(crate) struct JobTracker {
     displaced: Vec<(Item, i64)>,
     running: Option<Running>,
     /// Own work that has given way to pool work.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    paused: Option<Box<Running>>,
+    #[serde(default, rename = "paused", skip_serializing_if = "Option::is_none")]
+    interrupted_own: Option<Box<Running>>,
+    /// Other work that is paused.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    paused_jobs: Vec<PausedJob>,
     state: i32,
     /// The machine is blocked, although `state` may say held.
     #[serde(default)]
@@ -334,7 +354,10 @@ impl JobTracker {
         };
         passed_over.retain(|id, passed| stands(id, passed.done_ms));
         self.remember_displaced(due);
+
         self.drop_withdrawn_own_work();
+        self.pause_as_listed();
+        self.follow_paused_jobs();
         if let Some(running) = &mut self.running {
             let listed = self.items.iter().find(|item| item.job_id() == running.item.job_id());
             running.is_unlisted = listed.is_none();
@@ -350,9 +373,14 @@ impl JobTracker {
         displaced.extend(new);
         displaced.retain(|(item, _)| {
             let listed = items.iter().find(|listed| listed.job_id() == item.job_id());
-            listed.is_none_or(|listed| !listed.begun && !listed.is_due(*at_ms))
+            listed.is_none_or(|listed| !listed.has_started() && !listed.is_due(*at_ms))
         });
         displaced.drain(..displaced.len().saturating_sub(DISPLACED_MAX));
+    }
+
+    /// An item as it is listed now.
+    fn listed_item(&self, known: &Item) -> Option<&Item> {
+        self.items.iter().find(|item| item.is(known))
     }
 
     /// The current operation.
@@ -436,8 +464,10 @@ impl JobTracker {
         self.goes_on = self.goes_on.map(|(since_ms, more)| (since_ms.min(now_ms), more));
         let scrapped = self.over.iter_mut().filter_map(|over| over.scrapped_ms.as_mut());
         scrapped.for_each(|scrapped_ms| *scrapped_ms = now_ms.min(*scrapped_ms));
+        self.paused_jobs.iter_mut().for_each(|job| job.since_ms = job.since_ms.min(now_ms));
         if let Some(running) = &mut self.running {
             running.started_ms = running.started_ms.min(now_ms);
+            running.resumed_ms = running.resumed_ms.map(|resumed_ms| resumed_ms.min(now_ms));
             running.active_until_ms = running.active_until_ms.min(now_ms);
             running.worked_until_ms = running.worked_until_ms.min(now_ms);
             let next_ms = now_ms + i64::from(options.progress_s) * 1000;
@@ -465,7 +495,7 @@ impl JobTracker {
             self.passed_over.values_mut().for_each(|passed| passed.worked_ms += worked_ms);
             return;
         };
-        let gone_ms = gone_ms.min(at_ms - running.started_ms).max(0);
+        let gone_ms = gone_ms.min(at_ms - running.run_started_ms()).max(0);
         let modelled_w = options.power.or(running.item.power).unwrap_or_default().at(state);
         // The last reading does not apply to unobserved time.
         let measured_w = self.power_w.filter(|_| state != MachineState::Unknown && !options.down);
@@ -579,13 +609,25 @@ impl JobTracker {
     /// Ends the current operation as finished, or as scrapped at `scrapped_ms`.
     fn end(&mut self, scrapped_ms: Option<i64>) -> Option<Running> {
         let running = self.running.take()?;
+        self.close(&running, scrapped_ms);
+
+        if scrapped_ms.is_none() {
+            // A pausable item's span includes the plant's own hours.
+            self.booked_until_ms = if running.item.pauses() { 0 } else { running.item.end_ms };
+        }
+        // The next item begins with activity of its own.
+        self.active_since_ms = None;
+        Some(running)
+    }
+
+    /// Remembers that an operation is finished, or was scrapped at `scrapped_ms`.
+    fn close(&mut self, running: &Running, scrapped_ms: Option<i64>) {
+        self.take_paused_job(&running.item);
         if scrapped_ms.is_none() {
             let done = running.item.done();
             self.done.retain(|other| (&other.0, other.1) != (&done.0, done.1));
             self.done.push(done);
             self.done.drain(..self.done.len().saturating_sub(DONE_MAX));
-            // A pausable item's span includes the plant's own hours.
-            self.booked_until_ms = if running.item.pauses() { 0 } else { running.item.end_ms };
         }
         if running.by_job {
             // The machine may show it for long, or go on with it, while the list has the next attempt.
@@ -598,9 +640,6 @@ impl JobTracker {
         // Work that started before the loss was done on the lost pieces, even if it is reported later.
         let lost_s = if running.started_ms >= lost_s.saturating_mul(1000) { lost_s } else { 0 };
         self.over.push(Over { booking_id, operation, scrapped_ms, lost_s });
-        // The next item begins with activity of its own.
-        self.active_since_ms = None;
-        Some(running)
     }
 
     /// Whether an item is over. Where it is listed for another attempt, the last one is forgotten.
@@ -642,7 +681,7 @@ fn occupied(state: MachineState) -> bool {
 impl Running {
     /// Whether the interval that ends at `at_ms` belongs to this operation. One that ends exactly at its start does not.
     fn owns_until(&self, at_ms: i64) -> bool {
-        self.started_ms < at_ms || self.begun_unseen
+        self.run_started_ms() < at_ms || self.begun_unseen
     }
 
     fn progress(&self, at_ms: i64, is_seen: bool) -> MachineEvent {
@@ -680,6 +719,15 @@ impl Running {
         (self.counted, self.counted_worked_ms) = (pieces, self.worked_ms);
     }
 
+    /// Records a person's count, which settles any doubt about the machine's.
+    fn enter_count(&mut self, pieces: u32) {
+        self.note_count(pieces);
+        self.counted_part = self.counted_part.fract();
+        self.counter.is_doubtful = false;
+        self.counted_cycles.forget();
+        self.ended_cycles.forget();
+    }
+
     /// The length of the current pause, if it counts as work: production has started and may resume at any moment.
     fn paused_ms(&self, at_ms: i64) -> i64 {
         let paused_ms = at_ms - self.worked_until_ms;
@@ -688,13 +736,19 @@ impl Running {
 
     fn finished(&self, end_ms: i64) -> OperationFinished {
         let spent_ms = (end_ms - self.started_ms).max(0);
-        let (energy_wh, energy_measured) = self.energy.wh(spent_ms, self.active_until_ms - self.started_ms);
+        // The time caps the pay, so a part of it must not pass for the whole.
+        let (measured_ms, (energy_wh, energy_measured)) = if self.has_untracked_runs {
+            (0, (self.energy.modelled_wh(), false))
+        } else {
+            (spent_ms, self.energy.wh(spent_ms, self.active_until_ms - self.started_ms))
+        };
+
         OperationFinished {
             booking_id: self.item.booking_id.clone(),
             operation: self.item.operation,
             pieces_good: if self.counts { self.counted } else { self.item.quantity },
             pieces_scrapped: 0,
-            measured_s: u32::try_from(spent_ms / 1000).unwrap_or(u32::MAX),
+            measured_s: u32::try_from(measured_ms / 1000).unwrap_or(u32::MAX),
             energy_wh: energy_wh.round().clamp(0.0, 1e15) as u64,
             energy_measured,
             by_hand: false,
@@ -709,9 +763,19 @@ impl Item {
         format!("{}/{}", self.booking_id, self.operation)
     }
 
+    /// Whether both are the same operation.
+    fn is(&self, other: &Item) -> bool {
+        (&self.booking_id, self.operation) == (&other.booking_id, other.operation)
+    }
+
+    /// Whether the coordinator knows of its start.
+    fn has_started(&self) -> bool {
+        self.begun || self.paused
+    }
+
     /// Whether its start is due and has not been reported.
     fn is_due(&self, at_ms: i64) -> bool {
-        self.start_ms <= at_ms && !self.begun
+        self.start_ms <= at_ms && !self.has_started()
     }
 
     fn pieces(&self) -> u32 {
@@ -768,6 +832,8 @@ impl From<DispatchItem> for Item {
             run_s: item.run_s,
             splittable: item.splittable,
             begun: item.running,
+            paused: item.paused,
+            pieces_made: item.pieces_made,
             overtaken: item.overtaken,
             waits_for_part: item.waits_for_part,
             lost_s: item.lost_s,

@@ -1,6 +1,6 @@
 //! Manual adapter: a machine without an interface, driven by console reports.
 //!
-//! The state follows the last report: setup or producing after a start, idle after a finish, and blocked while down, after
+//! The state follows the last report: setup or producing after a start, idle after a pause or finish, and blocked while down, after
 //! which any current operation resumes. Before the first report it is unknown. Nothing is inferred from the time: an overdue
 //! operation continues until a person ends it, and the overrun is reported.
 
@@ -75,13 +75,14 @@ impl Watch {
         meant.then(|| format!("{booking_id}/{operation} {answer}"))
     }
 
-    /// Makes the machine idle if its own order has left the list, because no finish can be reported for that.
-    fn rest_without_work(&mut self, now_ms: i64, events: &mut Vec<MachineEvent>) {
-        if self.0.operation().is_none()
-            && matches!(self.0.state(), MachineState::Setup | MachineState::Producing)
-        {
-            self.0.turn_to(now_ms, MachineState::Idle, events);
-        }
+    /// Changes the state when the dispatch list has withdrawn, paused or resumed the machine's work.
+    fn follow_list(&mut self, now_ms: i64, events: &mut Vec<MachineEvent>) {
+        let state = match (self.0.operation(), self.0.state()) {
+            (None, MachineState::Setup | MachineState::Producing) => MachineState::Idle,
+            (Some(_), MachineState::Idle) => MachineState::Producing,
+            _ => return,
+        };
+        self.0.turn_to(now_ms, state, events);
     }
 
     /// The state after an accepted report.
@@ -90,13 +91,16 @@ impl Watch {
             _ if self.0.is_down() => MachineState::Blocked,
             ManualReport::Start { setup: true, .. } => MachineState::Setup,
             ManualReport::Start { .. } => MachineState::Producing,
-            // The current operation continues, even if another is scrapped.
-            ManualReport::Count { .. } | ManualReport::Scrap { .. } if self.0.operation().is_some() => {
+            // The current operation continues, even if another is finished or scrapped.
+            ManualReport::Count { .. } | ManualReport::Finish { .. } | ManualReport::Scrap { .. }
+                if self.0.operation().is_some() =>
+            {
                 self.0.state()
             }
-            ManualReport::Count { .. } | ManualReport::Finish { .. } | ManualReport::Scrap { .. } => {
-                MachineState::Idle
-            }
+            ManualReport::Count { .. }
+            | ManualReport::Pause { .. }
+            | ManualReport::Finish { .. }
+            | ManualReport::Scrap { .. } => MachineState::Idle,
             // The current operation resumes without another report.
             ManualReport::Up if self.0.operation().is_some() => match self.0.state_before_blocked() {
                 MachineState::Setup => MachineState::Setup,
@@ -143,7 +147,7 @@ impl Watched for Watch {
             None => self.0.apply_report(now_ms, word, events)?,
         };
         // A backdated report also backdates the state.
-        let said_ms = word.time().filter(|(what, _)| *what == "at").map(|(_, at_ms)| at_ms);
+        let said_ms = word.times().find(|(what, _)| *what == "at").map(|(_, at_ms)| at_ms);
         self.0.turn_to(said_ms.map_or(now_ms, |at_ms| at_ms.min(now_ms)), self.state_after(word), events);
         self.note(now_ms);
         Ok(answer)
@@ -173,7 +177,7 @@ pub fn run(
                     let (now_ms, mut events) = (context.clock.now_ms(), Vec::new());
                     monitor.watch.0.limit_times(now_ms);
                     monitor.watch.0.pass_time(now_ms, None, &mut events);
-                    monitor.watch.rest_without_work(now_ms, &mut events);
+                    monitor.watch.follow_list(now_ms, &mut events);
                     monitor.watch.note(now_ms);
                     monitor.record(events, Visibility::Told, &context).await?;
                 }
@@ -235,6 +239,7 @@ mod tests {
             What::StateChanged(changed) => format!("{:?}", changed.state()),
             What::OperationStarted(started) => format!("started {}", started.booking_id),
             What::OperationProgress(progress) => format!("progress {}", progress.pieces_good),
+            What::OperationPaused(paused) => format!("paused {}", paused.pieces_good),
             What::OperationFinished(done) => {
                 assert!(done.by_hand);
                 format!(
@@ -256,7 +261,12 @@ mod tests {
         let told = [
             (1, start("", true), "a/0 started", "started a, Setup"),
             (2, start("a", false), "a/0 is set up and producing", "Producing"),
-            (3, start("b", false), "refused: a/0 is in progress; finish or scrap it first", ""),
+            (
+                3,
+                start("", false),
+                "refused: a/0 is in progress; finish it first, or name the operation that you start instead",
+                "",
+            ),
             (4, count("b", 4), "refused: operation = b: the operation in progress is a/0", ""),
             (4, count("a/0", 4), "a/0 is in progress, 4 good so far", "progress 4"),
             (5, finish(None, 1), "a/0 finished: 9 good", "finished 9 good, 1 bad, 240 s, Idle"),
@@ -286,6 +296,44 @@ mod tests {
         for (minute, word, answer, events) in told {
             let heard = hear(&mut watch, minute * MINUTE, word);
             assert_eq!((heard.0.as_str(), heard.1.join(", ").as_str()), (answer, events), "at {minute}");
+        }
+    }
+
+    #[test]
+    fn a_job_is_paused_resumed_and_finished_beside_another() {
+        let mut watch = watch();
+        let pause = ManualReport::Pause { operation: None, good: Some(4), until_ms: None, at_ms: None };
+        let finish_b = ManualReport::Finish {
+            operation: "b".parse().ok(),
+            good: None,
+            scrapped: 0,
+            energy_wh: None,
+            at_ms: None,
+        };
+        let told = [
+            (start("a", false), "a/0 started", "started a, Producing"),
+            (pause, "a/0 is paused, 4 good so far", "paused 4, Idle"),
+            (start("b", false), "b/0 started", "started b, Producing"),
+            (start("a", false), "a/0 resumed; b/0 is paused", "started a"),
+            (finish_b, "b/0 finished: 10 good", "progress 4, finished 10 good, 0 bad, 0 s"),
+            (finish(None, 0), "a/0 finished: 10 good", "finished 10 good, 0 bad, 180 s, Idle"),
+        ];
+
+        for (minute, (word, answer, events)) in (1..).zip(told) {
+            let heard = hear(&mut watch, minute * MINUTE, word);
+            assert_eq!((heard.0.as_str(), heard.1.join(", ").as_str()), (answer, events), "at {minute}");
+        }
+    }
+
+    #[test]
+    fn the_state_follows_a_pause_in_the_web_app() {
+        let mut watch = watch();
+        hear(&mut watch, MINUTE, start("a", false));
+
+        for (paused, state) in [(true, MachineState::Idle), (false, MachineState::Producing)] {
+            watch.0.set_items(vec![DispatchItem { paused, running: !paused, ..item("a") }]);
+            watch.follow_list(2 * MINUTE, &mut Vec::new());
+            assert_eq!(watch.0.state(), state);
         }
     }
 

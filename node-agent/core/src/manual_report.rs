@@ -17,7 +17,7 @@ pub(crate) const AHEAD_MAX_MS: i64 = 90 * 24 * 3_600_000;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "word", rename_all = "snake_case", deny_unknown_fields)]
 pub enum ManualReport {
-    /// An operation began.
+    /// An operation began or resumed, which pauses the current one.
     Start {
         /// Which; the next on the machine's list where none is named.
         operation: Option<Named>,
@@ -35,9 +35,20 @@ pub enum ManualReport {
         /// When it is expected to end.
         end_ms: Option<i64>,
     },
-    /// The current operation is done.
-    Finish {
+    /// The current operation was taken off the machine.
+    Pause {
         /// The expected operation, as a guard against mistakes.
+        operation: Option<Named>,
+        /// Good pieces so far; by default the last count.
+        good: Option<u32>,
+        /// When it is expected to resume; by default as soon as the machine is free.
+        until_ms: Option<i64>,
+        /// The time.
+        at_ms: Option<i64>,
+    },
+    /// An operation is done.
+    Finish {
+        /// The operation; the current one by default. A paused one must be named.
         operation: Option<Named>,
         /// Good pieces; by default the machine's count, or else all that are not scrapped.
         good: Option<u32>,
@@ -50,7 +61,7 @@ pub enum ManualReport {
     },
     /// All pieces of an operation are lost, and have to be made again.
     Scrap {
-        /// The operation; the current one by default. A recently finished one must be named.
+        /// The operation; the current one by default. A paused or finished one must be named.
         operation: Option<Named>,
         /// The description.
         reason: String,
@@ -69,17 +80,18 @@ pub enum ManualReport {
 }
 
 impl ManualReport {
-    /// The report's time, with its label.
-    pub fn time(&self) -> Option<(&'static str, i64)> {
-        let (field, at_ms) = match self {
+    /// The report's times, with their labels.
+    pub fn times(&self) -> impl Iterator<Item = (&'static str, i64)> {
+        let times = match *self {
             Self::Start { at_ms, .. } | Self::Finish { at_ms, .. } | Self::Scrap { at_ms, .. } => {
-                ("at", at_ms)
+                vec![("at", at_ms)]
             }
-            Self::Count { end_ms, .. } => ("end", end_ms),
-            Self::Down { until_ms, .. } => ("until", until_ms),
-            Self::Up => return None,
+            Self::Pause { at_ms, until_ms, .. } => vec![("at", at_ms), ("until", until_ms)],
+            Self::Count { end_ms, .. } => vec![("end", end_ms)],
+            Self::Down { until_ms, .. } => vec![("until", until_ms)],
+            Self::Up => Vec::new(),
         };
-        at_ms.map(|at_ms| (field, at_ms))
+        times.into_iter().filter_map(|(field, at_ms)| Some((field, at_ms?)))
     }
 }
 
@@ -134,9 +146,12 @@ pub enum ReportError {
     /// The machine is held because of a fault.
     #[error("{0}")]
     Held(String),
-    /// Another operation must end first.
-    #[error("{0} is in progress; finish or scrap it first")]
+    /// The start names no other operation than the current one.
+    #[error("{0} is in progress; finish it first, or name the operation that you start instead")]
     AtHand(String),
+    /// The current operation cannot be paused.
+    #[error("{0} is an hourly slot, which is never paused; finish it first")]
+    Slot(String),
     /// Nothing is in progress.
     #[error("no operation is in progress on this machine; start one first")]
     NothingAtHand,

@@ -155,6 +155,7 @@ fn describe(what: What) -> Option<String> {
         What::StateChanged(changed) => state_name(changed.state()).to_owned(),
         What::OperationStarted(_) => "started".to_owned(),
         What::OperationProgress(progress) => format!("{} good so far", progress.pieces_good),
+        What::OperationPaused(paused) => format!("paused: {} good so far", paused.pieces_good),
         What::OperationFinished(finished) => {
             let source = match finished.count_source() {
                 CountSource::Measured => "measured",

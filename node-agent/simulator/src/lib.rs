@@ -15,6 +15,7 @@ mod changeover;
 mod control;
 mod drive;
 mod own;
+mod pause;
 mod protocol;
 pub mod recorded;
 
@@ -157,6 +158,12 @@ struct Running {
     /// Where its work stands, like the recorded machine's.
     #[prost(message, optional, tag = "11")]
     course: Option<Course>,
+    /// The pieces from before a pause, if this is the rest of a pool job.
+    #[prost(uint32, optional, tag = "12")]
+    pieces_before: Option<u32>,
+    /// When the list paused it.
+    #[prost(int64, optional, tag = "13")]
+    paused_ms: Option<i64>,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -198,6 +205,7 @@ enum Next {
     Progress,
     Turns,
     GivesWay,
+    Paused,
 }
 
 /// A machine without a clock.
@@ -242,13 +250,14 @@ impl Machine {
     }
 
     /// From `since_ms` on these are its items; call [`Machine::advance`] to that time before. What runs
-    /// goes on.
+    /// goes on, unless the list pauses it.
     pub fn set_items(&mut self, mut items: Vec<DispatchItem>, since_ms: i64) {
         let key = |item: &DispatchItem| (item.start_s, item.booking_id.clone(), item.operation);
         items.sort_by_key(key);
         self.memory.over.retain(|over| items.iter().any(|item| over.is(item)));
         self.items = items;
         self.items_since_ms = since_ms;
+        self.note_listed_pause();
     }
 
     /// The time of its next event.
@@ -311,7 +320,9 @@ impl Machine {
         if self.resume(&item, started_ms, events) {
             return;
         }
-        let shortest_ms = (i64::from(item.setup_s) + i64::from(item.run_s)) * 1000;
+        let pieces_before = pause::pieces_before(&item);
+        let run_s = item.run_s - pause::run_s_of(&item, pieces_before.unwrap_or(0));
+        let shortest_ms = (i64::from(item.setup_s) + i64::from(run_s)) * 1000;
         let set_up = item.setup_s == 0;
         let started = OperationStarted { booking_id: item.booking_id.clone(), operation: item.operation };
         let mut running = Running {
@@ -321,6 +332,7 @@ impl Machine {
                 .max(started_ms + shortest_ms),
             next_progress_ms: started_ms + self.progress_ms(),
             set_up,
+            pieces_before,
             item: Some(item),
             ..Running::default()
         };
@@ -349,6 +361,10 @@ impl Machine {
         if running.down_until_ms > 0 {
             return (running.down_until_ms, Next::Repaired);
         }
+        if let Some(paused_ms) = running.paused_ms {
+            return (paused_ms.max(self.memory.free_since_ms), Next::Paused);
+        }
+
         let next = self.next_in_work(running);
         self.gives_way_ms(running)
             .filter(|at_ms| *at_ms < next.0)
@@ -412,6 +428,10 @@ impl Machine {
             }
             Next::Repaired => return self.repaired(running, at_ms, &fate, events),
             Next::GivesWay => return self.preempt(running, at_ms, events),
+            Next::Paused => {
+                self.memory.free_since_ms = at_ms;
+                return self.set_machine_state(at_ms, MachineState::Idle, events);
+            }
             Next::OverrunKnown => {
                 running.overran = true;
                 running.end_ms += fate.extra_ms;
@@ -489,7 +509,8 @@ impl Machine {
         let item = running.item();
         let occupied_s = (running.end_ms - running.started_ms - running.down_ms) / 1000;
         let extra_s = if running.overran { fate.extra_ms / 1000 } else { 0 };
-        let worked_s = i64::from(item.setup_s) + i64::from(item.run_s) + extra_s;
+        let before_s = pause::run_s_of(&item, running.pieces_before.unwrap_or(0));
+        let worked_s = i64::from(item.setup_s) + i64::from(item.run_s - before_s) + extra_s;
         // Work that pauses while the machine is closed occupies it for less than the time it spans.
         let measured_s = if item.splittable { occupied_s.min(worked_s) } else { occupied_s };
         let measured_s = u32::try_from(measured_s).unwrap_or(0);
@@ -499,7 +520,7 @@ impl Machine {
         let work_s = measured_s - setup_s;
         let paused_ms = running.course.as_ref().map_or(0, |course| course.paused_ms(running.end_ms));
         let paused_s = u32::try_from(paused_ms / 1000).unwrap_or(0).min(work_s);
-        let cutting_ws = u64::from(work_s - paused_s) * u64::from(power.cutting_w);
+        let cutting_ws = (u64::from(before_s) + u64::from(work_s - paused_s)) * u64::from(power.cutting_w);
         let paused_ws = u64::from(paused_s) * u64::from(power.idle_w);
         let down_ws = u64::try_from(running.down_ms / 1000).unwrap_or(0) * u64::from(power.idle_w);
         let pieces = dispatch::pieces(&item);
@@ -508,7 +529,8 @@ impl Machine {
             pieces_scrapped: fate.bad_pieces.min(pieces),
             booking_id: item.booking_id,
             operation: item.operation,
-            measured_s,
+            // The time before a pause is not kept, and a part must not pass for the whole.
+            measured_s: if running.pieces_before.is_some() { 0 } else { measured_s },
             energy_wh: (setup_ws + cutting_ws + paused_ws + down_ws) / 3600,
             energy_measured: false,
             by_hand: false,
@@ -526,8 +548,10 @@ impl Machine {
         };
         let span_ms = (until_ms - from_ms).max(1);
         let done_permille = ((at_ms - from_ms).clamp(0, span_ms) * 1000 / span_ms) as u32;
+        let before = running.pieces_before.unwrap_or(0);
+        let made = u64::from(dispatch::pieces(&item) - before) * u64::from(done_permille) / 1000;
         let progress = OperationProgress {
-            pieces_good: (u64::from(dispatch::pieces(&item)) * u64::from(done_permille) / 1000) as u32,
+            pieces_good: before + made as u32,
             booking_id: item.booking_id,
             operation: item.operation,
             expected_end_s: (running.end_ms + 999) / 1000,

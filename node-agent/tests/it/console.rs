@@ -133,7 +133,8 @@ async fn a_shift_at_a_machine_that_reports_nothing_is_told_once_through_a_cut_li
     let told = [
         (&["start", "lathe-3", "a", "--setup", "--at", "-5m"][..], 0, "a/0 started; at = 20"),
         (&["start", "lathe-3"], 0, "a/0 is set up and producing"),
-        (&["start", "lathe-3", "b"], 1, "a/0 is in progress; finish or scrap it first"),
+        (&["start", "lathe-3", "a"], 1, "a/0 is in progress; finish it first"),
+        (&["pause", "lathe-3", "--good", "12"], 1, "good = 12: expected fewer than 12"),
         (&["start", "sim-1"], 1, "this machine is simulated"),
         (&["up", "lathe-4"], 1, "machine = \"lathe-4\": expected one of lathe-3, sim-1"),
         (&["count", "lathe-3", "4", "b/0"], 1, "operation = b/0: the operation in progress is a/0"),

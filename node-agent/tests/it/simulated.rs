@@ -34,6 +34,7 @@ fn words(happened: &[MachineEvent]) -> Vec<String> {
                 "{at_s} finished {} good {} bad {} in {} s with {} Wh",
                 done.booking_id, done.pieces_good, done.pieces_scrapped, done.measured_s, done.energy_wh
             ),
+            What::OperationPaused(paused) => format!("{at_s} paused {}", paused.booking_id),
             What::OperationScrapped(scrapped) => format!("{at_s} scrapped {}", scrapped.booking_id),
             What::MachineDown(down) => format!("{at_s} down until {}", down.expected_until_s),
             What::MachineUp(_) => format!("{at_s} up"),

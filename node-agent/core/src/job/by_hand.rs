@@ -1,14 +1,15 @@
-//! Manual reports on the current operation or a finished one.
+//! Manual reports on the current operation, a paused one or a finished one.
 //!
 //! Time is advanced first ([`JobTracker::record`]), so an operation that has ended by itself is no longer in progress.
 
 use super::own::first_in_turn;
-use super::{Done, Item, JobTracker, Options};
+use super::pause::Origin;
+use super::{Done, Item, JobTracker, Options, Running};
 use crate::event::MachineEvent;
 use crate::manual_report::{AHEAD_MAX_MS, Named, ReportError, checked_reason, checked_time, stamp};
 use millpool_proto::v1::CountSource;
 use millpool_proto::v1::agent_event::What;
-use millpool_proto::v1::{MachineState, OperationScrapped};
+use millpool_proto::v1::{MachineState, OperationFinished, OperationPaused, OperationScrapped};
 
 /// Maximum items named in an error.
 const NAMED_MAX: usize = 8;
@@ -26,8 +27,20 @@ pub(crate) struct ManualFinish {
     pub at_ms: Option<i64>,
 }
 
+/// The details of a manual pause.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct ManualPause {
+    /// Good pieces so far; by default the last count.
+    pub good: Option<u32>,
+    /// When it is expected to resume, ms since the Unix epoch.
+    pub until_ms: Option<i64>,
+    /// When, ms since the Unix epoch.
+    pub at_ms: Option<i64>,
+}
+
 impl JobTracker {
-    /// Starts an operation, or only its setup. One that the coordinator knows as started is resumed without a second event.
+    /// Starts or resumes an operation, or only its setup, and pauses the current one. One that the
+    /// coordinator knows as running is taken up without a second event.
     pub(crate) fn start_by_hand(
         &mut self,
         now_ms: i64,
@@ -37,31 +50,90 @@ impl JobTracker {
         options: &Options,
         events: &mut Vec<MachineEvent>,
     ) -> Result<String, ReportError> {
-        if let Some(running) = self.running.as_ref().filter(|running| !running.is_unlisted) {
-            let is_pool_work = self.named(named, now_ms).is_ok_and(|item| !item.is_own);
-            if !(running.item.is_own && is_pool_work) {
-                return Err(ReportError::AtHand(running.item.job_id()));
-            }
+        let item = self.named(named, checked_time(at_ms, i64::MIN, now_ms)?)?.clone();
+        let current = self.running.as_ref().filter(|running| !running.is_unlisted);
+        if let Some(current) = current {
+            current.check_gives_way(&item, named.is_some())?;
         }
-        let started_ms = checked_time(at_ms, i64::MIN, now_ms)?;
-        let item = self.named(named, started_ms)?.clone();
-        let (name, begun) = (item.job_id(), item.begun);
-        self.pause_own_work(started_ms, options.bind, events);
+
+        let paused_ms = self.paused_job(&item).map(|job| job.since_ms);
+        let current_ms = current.filter(|work| !work.item.is_own).map(Running::run_started_ms);
+        let started_ms = checked_time(at_ms, paused_ms.max(current_ms).unwrap_or(i64::MIN), now_ms)?;
+
+        let is_known = item.begun && current.is_none() && paused_ms.is_none();
+        let verb = if self.is_paused(&item) { "resumed" } else { "started" };
+        let response = match current {
+            Some(current) => format!("{} {verb}; {} is paused", item.job_id(), current.item.job_id()),
+            None => format!("{} {verb}", item.job_id()),
+        };
+
         let mut started = Vec::new();
         self.start(item, started_ms, false, options, &mut started);
-        if let Some(running) = &mut self.running {
-            // For the backdated time, the power model assumes the present state.
-            let state = if setup { MachineState::Setup } else { MachineState::Producing };
-            let power = options.power.or(running.item.power).unwrap_or_default();
-            running.energy.draw(now_ms - started_ms, power.at(state), None);
-            running.energy.keep();
-            // On a monitored machine, observations decide when it finishes.
-            if !options.bind && !setup {
-                (running.worked_ms, running.worked_until_ms) = (now_ms - running.started_ms, now_ms);
-            }
+        events.extend(started.into_iter().filter(|_| !is_known));
+        self.add_backdated_time(started_ms, now_ms, setup, options);
+        Ok(response)
+    }
+
+    /// Credits the current operation with the time since its reported start.
+    fn add_backdated_time(&mut self, started_ms: i64, now_ms: i64, setup: bool, options: &Options) {
+        let is_credited = self.state() == MachineState::Producing;
+        let Some(running) = &mut self.running else { return };
+
+        // The power model assumes the present state.
+        let state = if setup { MachineState::Setup } else { MachineState::Producing };
+        let power = options.power.or(running.item.power).unwrap_or_default();
+        running.energy.draw(now_ms - started_ms, power.at(state), None);
+        running.energy.keep();
+
+        // On a monitored machine, observations decide when it finishes.
+        if !options.bind && !setup && !is_credited {
+            running.worked_ms += now_ms - started_ms;
+            running.worked_until_ms = now_ms;
         }
-        events.extend(started.into_iter().filter(|_| !begun));
-        Ok(format!("{name} started"))
+    }
+
+    /// Takes the current operation off the machine.
+    pub(crate) fn pause_by_hand(
+        &mut self,
+        now_ms: i64,
+        pause: &ManualPause,
+        events: &mut Vec<MachineEvent>,
+    ) -> Result<String, ReportError> {
+        let mut work = self.running.clone().ok_or(ReportError::NothingAtHand)?;
+        work.check_pause(pause, now_ms)?;
+        let at_ms = checked_time(pause.at_ms, work.run_started_ms(), now_ms)?;
+
+        if let Some(good) = pause.good {
+            work.enter_count(good);
+        }
+        // The coordinator takes an own step with all its pieces to be finished.
+        let good = work.pieces_so_far().min(work.item.pieces() - u32::from(work.item.is_own));
+        let paused = OperationPaused {
+            booking_id: work.item.booking_id.clone(),
+            operation: work.item.operation,
+            pieces_good: good,
+            resumes_at_s: pause.until_ms.map_or(0, |until_ms| until_ms / 1000),
+        };
+        events.push(MachineEvent { at_ms, what: What::OperationPaused(paused) });
+        let response = work.confirm(format!("{} is paused, {good} good so far", work.item.job_id()));
+
+        self.running = None;
+        self.leave_activity_unattributed();
+        self.set_aside(work, at_ms, Origin::Agent { until_ms: pause.until_ms });
+        Ok(response)
+    }
+
+    /// The paused pool job that a report names, unless it may mean the current operation.
+    fn named_paused_work(&self, named: Option<&Named>) -> Option<Running> {
+        let named = named.filter(|_| self.must_be_at_hand(named).is_err())?;
+        let mut meant = self.items.iter().filter(|item| {
+            let is_open = !item.is_own && !self.is_over(item);
+            is_open && self.is_paused(item) && named.means(&item.booking_id, item.operation)
+        });
+        let item = meant.next().filter(|_| meant.next().is_none())?;
+
+        let untracked = || Running { item: item.clone(), ..Running::default() };
+        Some(self.paused_job(item).map_or_else(untracked, |job| job.work.clone()))
     }
 
     /// The named item, or the first open one, on the list as it was at its start. When a day is entered in the evening, each
@@ -125,14 +197,9 @@ impl JobTracker {
     ) -> Result<String, ReportError> {
         let running = self.running.as_mut().ok_or(ReportError::NothingAtHand)?;
         running.item.check_pieces("good", good)?;
-        if let Some(end_ms) = end_ms.filter(|end_ms| *end_ms < now_ms || *end_ms > now_ms + AHEAD_MAX_MS) {
-            return Err(ReportError::field("end", stamp(end_ms), "a future time within 90 days"));
-        }
-        running.note_count(good);
-        running.counted_part = running.counted_part.fract();
-        running.counter.is_doubtful = false;
-        running.counted_cycles.forget();
-        running.ended_cycles.forget();
+        check_ahead("end", end_ms, now_ms)?;
+
+        running.enter_count(good);
         running.said_end_ms = end_ms.or(running.said_end_ms);
         events.push(running.progress(now_ms, false));
         Ok(running.confirm(format!("{} is in progress, {good} good so far", running.item.job_id())))
@@ -146,44 +213,41 @@ impl JobTracker {
         events: &mut Vec<MachineEvent>,
     ) -> Result<String, ReportError> {
         let running = self.running.as_ref().ok_or(ReportError::NothingAtHand)?;
-        let at_ms = checked_time(done.at_ms, running.started_ms, now_ms)?;
-        // A manual count is only an interim figure, whereas a machine counts to the end.
-        let rest = running.item.quantity.saturating_sub(done.scrapped);
-        let counted = Some(running.counted.min(rest)).filter(|counted| running.counts && *counted > 0);
-        let is_supported = running.is_count_supported();
-        let is_plan_contradicted = running.is_monitored && (running.counts || !is_supported);
-        let source = match (done.good, counted) {
-            (None, _) if (running.awaits_count || running.needs_standstill()) && !is_supported => {
-                let accepted =
-                    "the number of good pieces, because the machine's work does not match the quantity";
-                return Err(ReportError::field("good", "none", accepted));
-            }
-            (None, Some(_)) => CountSource::Measured,
-            (None, None) if is_plan_contradicted => CountSource::Assumed,
-            _ => CountSource::Entered,
-        };
+        let at_ms = checked_time(done.at_ms, running.run_started_ms(), now_ms)?;
+        let finished = running.finished_by_hand(done, at_ms)?;
 
-        let good = done.good.or(counted).unwrap_or(rest);
-        running.item.check_pieces("good", good)?;
-        running.item.check_pieces("scrapped", done.scrapped)?;
-        if good == 0 {
-            return Err(ReportError::field("good", good, "at least 1; if no piece is good, use `scrap`"));
-        }
-        let mut finished = running.finished(at_ms);
-        finished.by_hand = true;
-        finished.set_count_source(source);
-        (finished.pieces_good, finished.pieces_scrapped) = (good, done.scrapped);
-        if let Some(energy_wh) = done.energy_wh {
-            (finished.energy_wh, finished.energy_measured) = (energy_wh, true);
-        }
-
-        let response = running.confirm(format!("{} finished: {good} good", running.item.job_id()));
+        let response = running.confirm_finish(&finished);
         self.end(None);
         events.push(MachineEvent { at_ms, what: What::OperationFinished(finished) });
         Ok(response)
     }
 
-    /// All pieces of an operation are lost: of the current one, or of one that is named and was done here lately.
+    /// Finishes the current operation, or a paused one that is named.
+    pub(crate) fn finish_named(
+        &mut self,
+        now_ms: i64,
+        named: Option<&Named>,
+        done: &ManualFinish,
+        events: &mut Vec<MachineEvent>,
+    ) -> Result<String, ReportError> {
+        let Some(work) = self.named_paused_work(named) else {
+            self.must_be_at_hand(named)?;
+            return self.finish_by_hand(now_ms, done, events);
+        };
+
+        // Work after the pause was not tracked, so the time is left to the coordinator.
+        let at_ms = checked_time(done.at_ms, work.run_started_ms(), now_ms)?;
+        let finished = work.finished_by_hand(done, at_ms.min(work.active_until_ms))?;
+        let finished = OperationFinished { measured_s: 0, ..finished };
+
+        let response = work.confirm_finish(&finished);
+        self.close(&work, None);
+        events.push(MachineEvent { at_ms, what: What::OperationFinished(finished) });
+        Ok(response)
+    }
+
+    /// All pieces of an operation are lost: of the current one, or of a named one that is paused
+    /// or was done here lately.
     pub(crate) fn scrap_by_hand(
         &mut self,
         now_ms: i64,
@@ -194,14 +258,19 @@ impl JobTracker {
     ) -> Result<String, ReportError> {
         let reason = checked_reason(reason)?;
         let at_hand = self.running.as_ref().filter(|_| self.must_be_at_hand(named).is_ok());
-        let (lost, earliest_ms, is_at_hand) = match at_hand {
-            Some(running) => (running.item.done(), running.started_ms, true),
+        let paused = self.named_paused_work(named);
+        let (lost, earliest_ms, is_open) = match at_hand.or(paused.as_ref()) {
+            Some(work) => (work.item.done(), work.run_started_ms(), true),
             None => (self.recently_finished(named)?, i64::MIN, false),
         };
         let at_ms = checked_time(at_ms, earliest_ms, now_ms)?;
         let name = format!("{}/{}", lost.0, lost.1);
-        let answer = if is_at_hand {
-            self.end(Some(now_ms));
+        let answer = if is_open {
+            if let Some(work) = paused {
+                self.close(&work, Some(now_ms));
+            } else {
+                self.end(Some(now_ms));
+            }
             format!("{name} is scrapped and must be made again")
         } else {
             self.done.retain(|done| *done != lost);
@@ -237,6 +306,83 @@ impl JobTracker {
             _ if !names.is_empty() => Err(ReportError::IsOver(names.join(", "))),
             _ => Err(ReportError::NothingAtHand),
         }
+    }
+}
+
+impl Running {
+    /// Refuses a start that may not pause this operation. A repeated `start` must not, so pool work
+    /// gives way only to an operation that is named.
+    fn check_gives_way(&self, next: &Item, is_named: bool) -> Result<(), ReportError> {
+        let is_intended = is_named || self.item.is_own && !next.is_own;
+        if self.item.is(next) || !is_intended {
+            return Err(ReportError::AtHand(self.item.job_id()));
+        }
+        self.check_is_no_slot()
+    }
+
+    fn check_is_no_slot(&self) -> Result<(), ReportError> {
+        if self.item.is_slot { Err(ReportError::Slot(self.item.job_id())) } else { Ok(()) }
+    }
+
+    fn check_pause(&self, pause: &ManualPause, now_ms: i64) -> Result<(), ReportError> {
+        self.check_is_no_slot()?;
+        check_ahead("until", pause.until_ms, now_ms)?;
+
+        let pieces = self.item.pieces();
+        match pause.good.filter(|good| *good >= pieces) {
+            Some(good) => {
+                let accepted = format!("fewer than {pieces}; if all pieces are made, use `finish`");
+                Err(ReportError::field("good", good, accepted))
+            }
+            None => Ok(()),
+        }
+    }
+
+    /// Its finish at `end_ms`, with the reported pieces and energy.
+    fn finished_by_hand(&self, done: &ManualFinish, end_ms: i64) -> Result<OperationFinished, ReportError> {
+        // A manual count is only an interim figure, whereas a machine counts to the end.
+        let rest = self.item.quantity.saturating_sub(done.scrapped);
+        let counted = Some(self.counted.min(rest)).filter(|counted| self.counts && *counted > 0);
+        let is_supported = self.is_count_supported();
+        let is_plan_contradicted = self.is_monitored && (self.counts || !is_supported);
+        let source = match (done.good, counted) {
+            (None, _) if (self.awaits_count || self.needs_standstill()) && !is_supported => {
+                let accepted =
+                    "the number of good pieces, because the machine's work does not match the quantity";
+                return Err(ReportError::field("good", "none", accepted));
+            }
+            (None, Some(_)) => CountSource::Measured,
+            (None, None) if is_plan_contradicted => CountSource::Assumed,
+            _ => CountSource::Entered,
+        };
+
+        let good = done.good.or(counted).unwrap_or(rest);
+        self.item.check_pieces("good", good)?;
+        self.item.check_pieces("scrapped", done.scrapped)?;
+        if good == 0 {
+            return Err(ReportError::field("good", good, "at least 1; if no piece is good, use `scrap`"));
+        }
+
+        let mut finished = self.finished(end_ms);
+        finished.by_hand = true;
+        finished.set_count_source(source);
+        (finished.pieces_good, finished.pieces_scrapped) = (good, done.scrapped);
+        if let Some(energy_wh) = done.energy_wh {
+            (finished.energy_wh, finished.energy_measured) = (energy_wh, true);
+        }
+        Ok(finished)
+    }
+
+    fn confirm_finish(&self, finished: &OperationFinished) -> String {
+        self.confirm(format!("{} finished: {} good", self.item.job_id(), finished.pieces_good))
+    }
+}
+
+/// Validates an expected time.
+fn check_ahead(field: &'static str, at_ms: Option<i64>, now_ms: i64) -> Result<(), ReportError> {
+    match at_ms.filter(|at_ms| !(now_ms..=now_ms + AHEAD_MAX_MS).contains(at_ms)) {
+        Some(at_ms) => Err(ReportError::field(field, stamp(at_ms), "a future time within 90 days")),
+        None => Ok(()),
     }
 }
 

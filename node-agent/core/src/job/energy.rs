@@ -31,6 +31,14 @@ impl Energy {
         self.modelled_wms = self.modelled_wms.saturating_add(std::mem::take(&mut self.resting_wms));
     }
 
+    /// The work pauses after `spent_ms`, and its last activity was at `active_ms`.
+    pub(super) fn stop(&mut self, spent_ms: i64, active_ms: i64) {
+        self.resting_wms = 0;
+        if spent_ms < active_ms {
+            self.modelled_wms = (self.modelled_wms as f64 * share(spent_ms, active_ms)) as i64;
+        }
+    }
+
     /// Adds an increase of the energy meter.
     pub(super) fn meter(&mut self, more_wh: f64) {
         self.metered_wh = Some(self.metered_wh.unwrap_or(0.0) + more_wh);
@@ -42,11 +50,17 @@ impl Energy {
         match self.metered_wh {
             Some(metered_wh) => (metered_wh, true),
             None if integrated => (self.integrated_wms / 3.6e6, true),
-            None => {
-                // A manual finish can be dated well before the last recorded activity.
-                let share = (spent_ms as f64 / active_ms.max(1) as f64).min(1.0);
-                (self.modelled_wms as f64 * share / 3.6e6, false)
-            }
+            None => (self.modelled_wh() * share(spent_ms, active_ms), false),
         }
     }
+
+    /// The energy by the power model, Wh.
+    pub(super) fn modelled_wh(&self) -> f64 {
+        self.modelled_wms as f64 / 3.6e6
+    }
+}
+
+/// The share of the recorded activity that lies before a report, which can be backdated.
+fn share(spent_ms: i64, active_ms: i64) -> f64 {
+    (spent_ms as f64 / active_ms.max(1) as f64).clamp(0.0, 1.0)
 }

@@ -81,6 +81,7 @@ impl JobTracker {
             // Activity that has not ended yet was the job's. The next item begins with activity of its own.
             self.active_since_ms = None;
         }
+        self.note_stopped_jobs(jobs);
         self.listed = jobs.to_vec();
     }
 
@@ -136,6 +137,7 @@ impl JobTracker {
         self.items
             .iter()
             .find(|item| counts && !item.is_assumed && item.job_id() == job.id && !self.is_over(item))
+            .filter(|item| !self.stays_paused(item, job))
     }
 
     /// Starts the item of a running job. A previous operation without a job finishes if that is plausible; otherwise it

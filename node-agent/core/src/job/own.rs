@@ -4,8 +4,8 @@
 //! - Own work that leaves the list is dropped without a report.
 //! - Assumed work is never started, and activity during its time belongs to no other item.
 
+use super::pause::Origin;
 use super::{Item, JobTracker, MERGED_GAP_MS, Running};
-use crate::event::MachineEvent;
 
 impl Item {
     fn covers(&self, at_ms: i64) -> bool {
@@ -34,9 +34,10 @@ impl JobTracker {
         let items = &self.items;
         let is_withdrawn = |own: &Item| {
             let listed = items.iter().find(|item| item.job_id() == own.job_id());
-            own.is_own && listed.is_none_or(|item| item.is_assumed || (own.begun && !item.begun))
+            own.is_own
+                && listed.is_none_or(|item| item.is_assumed || (own.has_started() && !item.has_started()))
         };
-        self.paused.take_if(|paused| is_withdrawn(&paused.item));
+        self.interrupted_own.take_if(|own| is_withdrawn(&own.item));
         if self.running.take_if(|running| is_withdrawn(&running.item)).is_some() {
             self.leave_activity_unattributed();
         }
@@ -56,38 +57,39 @@ impl JobTracker {
     }
 
     /// Whether activity from `since_ms` is pool work that takes the machine from the running own work. It is not if a person
-    /// has started the own work in that pool work's time.
+    /// has started the own work in that pool work's time, or has paused the pool work for it.
     pub(super) fn yields_to_pool_work(&self, running: &Running, since_ms: i64) -> bool {
         let has_moved = running.item.start_ms > since_ms + MERGED_GAP_MS;
-        let is_due =
-            |next: &Item| has_moved || (running.started_ms < next.start_ms && next.start_ms <= since_ms);
+        let started_ms = running.run_started_ms();
+        let is_due = |next: &Item| has_moved || (started_ms < next.start_ms && next.start_ms <= since_ms);
         running.item.is_own
-            && running.started_ms < since_ms
-            && self.next(since_ms, 0).is_some_and(|next| !next.is_own && is_due(next))
+            && started_ms < since_ms
+            && self
+                .next(since_ms, 0)
+                .is_some_and(|next| !next.is_own && !self.is_paused(next) && is_due(next))
     }
 
-    /// Sets running own work aside, and reports its count.
-    pub(super) fn pause_own_work(&mut self, at_ms: i64, is_seen: bool, events: &mut Vec<MachineEvent>) {
-        if let Some(own) = self.running.take_if(|running| running.item.is_own) {
-            events.push(own.progress(at_ms, is_seen));
-            self.paused = Some(Box::new(own));
+    /// Takes the interrupted own work if it is `item`. Other own work returns it to its queue, as
+    /// it does for the coordinator.
+    pub(super) fn take_interrupted_own_work(&mut self, item: &Item) -> Option<Running> {
+        let own = *self.interrupted_own.take_if(|_| item.is_own)?;
+        if own.item.is(item) {
+            return Some(own);
         }
+
+        let since_ms = own.active_until_ms;
+        self.set_aside(own, since_ms, Origin::Agent { until_ms: None });
+        None
     }
 
-    /// Resumes the paused work if it is `item`. Other own work ends the pause, as it does for the coordinator.
-    pub(super) fn resume_own_work(&mut self, item: &Item, at_ms: i64) -> bool {
-        let paused = self.paused.take_if(|_| item.is_own).filter(|own| own.item.job_id() == item.job_id());
-        let Some(own) = paused else { return false };
-        let pause_ms = (at_ms - own.active_until_ms).max(0);
-        self.running = Some(Running {
-            item: item.clone(),
-            planned_end_ms: item.end_ms,
-            started_ms: own.started_ms + pause_ms,
-            explained_ms: own.explained_ms.map(|explained_ms| explained_ms + pause_ms),
-            worked_until_ms: self.at_ms,
-            active_until_ms: self.at_ms,
-            ..*own
-        });
-        true
+    /// Resumes the interrupted own work if the list shows it as running.
+    pub(super) fn resume_own_work_as_listed(&mut self) {
+        let listed = self.interrupted_own.as_ref().and_then(|own| self.listed_item(&own.item));
+        let Some(item) = listed.filter(|item| item.begun).cloned() else { return };
+
+        if let Some(own) = self.interrupted_own.take() {
+            let since_ms = own.active_until_ms;
+            self.resume(*own, since_ms, item, self.at_ms);
+        }
     }
 }

@@ -12,11 +12,7 @@
 //! gets them only if the machine was idle and the item was due.
 
 use super::cycles::Cycles;
-use super::energy::Energy;
-use super::evidence::Runs;
 use super::own::first_in_turn;
-use super::target::{Counter, Step};
-use super::uncounted::Uncounted;
 use super::{Item, JobTracker, MERGED_GAP_MS, Options, Running, SkippedItem};
 use crate::event::MachineEvent;
 use millpool_proto::v1::agent_event::What;
@@ -79,7 +75,8 @@ impl JobTracker {
             let is_made =
                 |passed: &SkippedItem| passed.done_ms <= since_ms && passed.worked_ms >= item.run_ms() / 2;
             let may_be_done = self.passed_over.get(&job_id).is_some_and(is_made);
-            !item.overtaken && !is_begun && !may_be_done && !self.is_over(item)
+            let is_held_back = item.overtaken || self.is_put_off(item, since_ms);
+            !is_held_back && !is_begun && !may_be_done && !self.is_over(item)
         };
         let of_a_job =
             |item: &Item| self.listed.iter().any(|job| job.standing.occupies() || job.id == item.job_id());
@@ -100,6 +97,7 @@ impl JobTracker {
         next.filter(|item| item.start_ms <= due_ms && !of_a_job(item))
     }
 
+    /// Starts or resumes an item, which pauses the current operation.
     pub(super) fn start(
         &mut self,
         item: Item,
@@ -108,58 +106,63 @@ impl JobTracker {
         options: &Options,
         events: &mut Vec<MachineEvent>,
     ) {
-        let at_ms = self.at_ms;
+        let interrupts_pool_work = self.is_pool_work_running();
+        self.make_way(&item, started_ms, options, events);
         self.goes_on = None;
-        self.pause_own_work(started_ms, options.bind, events);
-        if self.resume_own_work(&item, started_ms) {
-            return;
+        self.displaced.retain(|(displaced, _)| !displaced.is(&item));
+
+        // For the coordinator, interrupted own work continues by itself once the pool work ends.
+        let own = self.take_interrupted_own_work(&item);
+        if own.is_none() || interrupts_pool_work {
+            let started = OperationStarted { booking_id: item.booking_id.clone(), operation: item.operation };
+            events.push(MachineEvent { at_ms: started_ms, what: What::OperationStarted(started) });
         }
-        self.displaced.retain(|(displaced, _)| displaced.job_id() != item.job_id());
-        let started = OperationStarted { booking_id: item.booking_id.clone(), operation: item.operation };
-        events.push(MachineEvent { at_ms: started_ms, what: What::OperationStarted(started) });
+
+        match (own, self.take_paused_job(&item)) {
+            (Some(own), _) => {
+                let since_ms = own.active_until_ms;
+                self.resume(own, since_ms, item, started_ms);
+            }
+            (None, Some(job)) if item.is_own => self.track(job.rest_of(item), started_ms, by_job, options),
+            (None, Some(job)) => self.resume(job.work, job.since_ms, item, started_ms),
+            (None, None) => self.track(item, started_ms, by_job, options),
+        }
+        if let Some(running) = &mut self.running {
+            running.by_job = by_job;
+        }
+    }
+
+    /// Makes an item of which the agent has no record the current operation.
+    fn track(&mut self, item: Item, started_ms: i64, by_job: bool, options: &Options) {
+        let at_ms = self.at_ms;
         let due = |since_ms| by_job || item.start_ms <= since_ms;
         let begun_unseen = self.unseen_since_ms.is_some_and(due);
         let (worked_ms, worked_until_ms) =
             if self.state() == MachineState::Producing { (at_ms - started_ms, at_ms) } else { (0, 0) };
         let cycles = if begun_unseen { Cycles::default() } else { Cycles::observed(worked_ms) };
-        self.running = Some(Running {
+        let has_run_before = item.paused || item.begun && item.pieces_made > 0;
+
+        let running = self.running.insert(Running {
             planned_end_ms: item.end_if_begun_ms(started_ms),
             item,
             started_ms,
             worked_ms,
             worked_until_ms,
-            unseen_ms: 0,
             active_until_ms: at_ms,
-            counted: 0,
-            counted_part: 0.0,
-            counted_worked_ms: 0,
             // Nobody saw it start, so it gets the same allowance as an early start.
             explained_ms: self
                 .unseen_since_ms
                 .filter(|_| begun_unseen)
                 .map(|since_ms| since_ms - MERGED_GAP_MS),
-            uncounted: Uncounted::default(),
-            counts: false,
-            miscounts: false,
-            overcounts: false,
-            said_end_ms: None,
-            completions: 0,
             counted_cycles: cycles.clone(),
             ended_cycles: cycles,
-            runs: Runs::default(),
-            last_step: Step::default(),
-            awaits_count: false,
-            was_asked: false,
             is_monitored: options.bind,
-            counter: Counter::default(),
-            by_job,
-            in_parts: false,
-            gone: false,
-            is_unlisted: false,
             begun_unseen,
-            all_completed_ms: None,
-            energy: Energy::default(),
             next_progress_ms: at_ms + i64::from(options.progress_s) * 1000,
+            ..Running::default()
         });
+        if has_run_before {
+            running.add_untracked_runs(options);
+        }
     }
 }

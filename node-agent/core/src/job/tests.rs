@@ -3,6 +3,7 @@
 mod counts;
 mod listed;
 mod own;
+mod pause;
 
 use super::*;
 use crate::manual_report::Named;
@@ -31,6 +32,9 @@ fn describe(events: Vec<MachineEvent>) -> String {
     let words = events.into_iter().filter_map(|MachineEvent { at_ms, what }| {
         let words = match what {
             What::OperationStarted(started) => format!("started {}", started.booking_id),
+            What::OperationPaused(paused) => {
+                format!("paused {} good {}", paused.booking_id, paused.pieces_good)
+            }
             What::OperationFinished(OperationFinished { booking_id, pieces_good, measured_s, .. }) => {
                 format!("finished {booking_id} good {pieces_good} in {} min", measured_s / 60)
             }

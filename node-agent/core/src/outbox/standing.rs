@@ -15,6 +15,8 @@ enum Kind {
     State,
     Outage,
     Work,
+    /// The pause of that work. Without it, the resent start would resume the work.
+    Pause,
 }
 
 /// The events that describe the current status.
@@ -38,7 +40,11 @@ impl CurrentStatus {
             Some(What::StateChanged(_)) => self.put(Kind::State, event),
             // The end is resent too, because the coordinator may still know the outage.
             Some(What::MachineDown(_) | What::MachineUp(_)) => self.put(Kind::Outage, event),
-            Some(What::OperationStarted(_)) => self.put(Kind::Work, event),
+            Some(What::OperationStarted(_)) => {
+                self.of_machines.remove(&(event.machine_id.clone(), Kind::Pause));
+                self.put(Kind::Work, event);
+            }
+            Some(What::OperationPaused(_)) => self.put(Kind::Pause, event),
             Some(What::OperationScrapped(lost)) => self.lose(event, &lost.booking_id),
             Some(What::OperationFinished(done)) if done.pieces_good == 0 && done.pieces_scrapped > 0 => {
                 self.lose(event, &done.booking_id);
@@ -98,9 +104,11 @@ impl CurrentStatus {
 
     /// Clears the current operation, unless the event names another.
     fn end_work(&mut self, event: &AgentEvent) {
-        let key = (event.machine_id.clone(), Kind::Work);
-        if self.of_machines.get(&key).is_some_and(|begun| operation(begun) == operation(event)) {
-            self.of_machines.remove(&key);
+        for kind in [Kind::Work, Kind::Pause] {
+            let key = (event.machine_id.clone(), kind);
+            if self.of_machines.get(&key).is_some_and(|known| operation(known) == operation(event)) {
+                self.of_machines.remove(&key);
+            }
         }
     }
 }
@@ -109,8 +117,36 @@ impl CurrentStatus {
 fn operation(event: &AgentEvent) -> Option<(&str, u32)> {
     match event.what.as_ref()? {
         What::OperationStarted(what) => Some((&what.booking_id, what.operation)),
+        What::OperationPaused(what) => Some((&what.booking_id, what.operation)),
         What::OperationScrapped(what) => Some((&what.booking_id, what.operation)),
         What::OperationFinished(what) => Some((&what.booking_id, what.operation)),
         _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use millpool_proto::v1::{OperationFinished, OperationPaused, OperationStarted};
+
+    #[test]
+    fn a_pause_is_resent_until_its_work_resumes_or_ends() {
+        let started = || What::OperationStarted(OperationStarted::default());
+        let paused = || What::OperationPaused(OperationPaused::default());
+        let finished = What::OperationFinished(OperationFinished::default());
+        let steps = [
+            (started(), &[1][..]),
+            (paused(), &[1, 2]),
+            (started(), &[3]),
+            (paused(), &[3, 4]),
+            (finished, &[5]),
+        ];
+
+        let mut status = CurrentStatus::default();
+        for (seq, (what, expected)) in (1..).zip(steps) {
+            status.take(&AgentEvent { seq, what: Some(what), ..AgentEvent::default() });
+            let resent: Vec<_> = status.up_to(seq).iter().map(|event| event.seq).collect();
+            assert_eq!(resent, expected);
+        }
     }
 }

@@ -60,6 +60,8 @@ pub(crate) static OF_MACHINE: LazyLock<Vec<Metric>> = LazyLock::new(|| {
         ("Quantity", UINT32),
         ("Material", STRING),
         ("Frozen", BOOLEAN),
+        ("Paused", BOOLEAN),
+        ("Pieces Good", UINT32),
     ];
     let slots = (1..=ITEMS_SHOWN).flat_map(|slot| {
         item.iter().map(move |(name, datatype)| metric((&format!("Dispatch/{slot}/{name}"), *datatype)))
@@ -117,7 +119,7 @@ pub fn of_machine(report: &MachineReport, list: &List) -> Values {
     values
 }
 
-fn of_item(item: Option<&DispatchItem>) -> [Option<Content>; 10] {
+fn of_item(item: Option<&DispatchItem>) -> [Option<Content>; 12] {
     [
         item.and_then(|item| text(&item.booking_id)),
         item.map(|item| Content::Int(item.operation)),
@@ -129,6 +131,8 @@ fn of_item(item: Option<&DispatchItem>) -> [Option<Content>; 10] {
         item.map(|item| Content::Int(pieces(item))),
         item.and_then(|item| text(&item.material)),
         item.map(|item| Content::Boolean(item.frozen)),
+        item.map(|item| Content::Boolean(item.paused)),
+        item.map(|item| Content::Int(item.pieces_made)),
     ]
 }
 
@@ -225,6 +229,16 @@ mod tests {
         assert_eq!(next(&report, (0..20).map(|at| item("e", at)).collect()).len(), ITEMS_SHOWN);
         let strange = DispatchItem { machine_id: "lathe".into(), ..item("f", 1) };
         assert!(next(&report, vec![strange]).is_empty(), "another machine's");
+    }
+
+    #[test]
+    fn a_paused_item_is_next_with_its_count() {
+        let items = vec![DispatchItem { paused: true, pieces_made: 4, ..item("a", 10) }];
+        let values = of_machine(&MachineReport::default(), &List { items, ..List::default() });
+        let value = |name: &str| &values[OF_MACHINE.iter().position(|metric| metric.name == name).unwrap()];
+
+        assert_eq!(value("Dispatch/1/Paused"), &Some(Content::Boolean(true)));
+        assert_eq!(value("Dispatch/1/Pieces Good"), &Some(Content::Int(4)));
     }
 
     #[test]

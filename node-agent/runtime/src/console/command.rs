@@ -61,6 +61,7 @@ computer, or you may not write to its socket; 78 invalid configuration.
 Examples:
   millpool-node-agent console list
   millpool-node-agent console start lathe-3 --setup
+  millpool-node-agent console pause lathe-3 --good 4 --until 16:00
   millpool-node-agent console finish lathe-3 --good 11 --scrapped 1
   millpool-node-agent console down lathe-3 'coolant pump leaks' --until 16:00
   millpool-node-agent console programs
@@ -80,7 +81,8 @@ pub enum Command {
         #[arg(long)]
         json: bool,
     },
-    /// Report that an operation has started. After `start --setup`, run `start` again when production begins.
+    /// Report that an operation has started or resumed, which pauses the one in progress. After
+    /// `start --setup`, run `start` again when production begins.
     Start {
         /// The machine's id.
         machine: String,
@@ -105,11 +107,28 @@ pub enum Command {
         #[arg(long, value_name = "TIME")]
         end: Option<String>,
     },
-    /// Report that the operation in progress is finished.
-    Finish {
+    /// Report that the operation in progress was taken off the machine. Resume it with `start`.
+    /// Breaks and nights need no report.
+    Pause {
         /// The machine's id.
         machine: String,
         /// BOOKING/OPERATION or BOOKING. The report is rejected if a different operation is in progress.
+        operation: Option<Named>,
+        /// Good pieces so far [default: the last count].
+        #[arg(long, value_name = "PIECES")]
+        good: Option<u32>,
+        /// When it is expected to resume [default: as soon as the machine is free].
+        #[arg(long, value_name = "TIME")]
+        until: Option<String>,
+        /// When it was paused [default: now].
+        #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
+        at: Option<String>,
+    },
+    /// Report that an operation is finished.
+    Finish {
+        /// The machine's id.
+        machine: String,
+        /// BOOKING/OPERATION or BOOKING, in progress or paused [default: the one in progress].
         operation: Option<Named>,
         /// Good pieces [default: the machine's count, or else all pieces that were not scrapped].
         #[arg(long, value_name = "PIECES")]
@@ -131,7 +150,7 @@ pub enum Command {
         machine: String,
         /// The reason.
         reason: String,
-        /// BOOKING/OPERATION or BOOKING, in progress or recently finished [default: the one in progress].
+        /// BOOKING/OPERATION or BOOKING, in progress, paused or recently finished [default: the one in progress].
         operation: Option<Named>,
         /// When it happened [default: now].
         #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
@@ -314,8 +333,8 @@ impl Terminal {
         let mut last = EXIT_DONE;
         if asked {
             println!(
-                "{}: list, start, count, finish, scrap, down, up, consent, withdraw, programs, release, \
-                 discard; type help for details or quit to exit",
+                "{}: list, start, count, pause, finish, scrap, down, up, consent, withdraw, programs, \
+                 release, discard; type help for details or quit to exit",
                 self.socket.display()
             );
         }
@@ -376,6 +395,11 @@ impl Terminal {
             Command::Count { machine, good, operation, end } => {
                 (machine, ManualReport::Count { operation, good, end_ms: self.time(end, Direction::Future)? })
             }
+            Command::Pause { machine, operation, good, until, at } => {
+                let until_ms = self.time(until, Direction::Future)?;
+                let at_ms = self.time(at, Direction::Past)?;
+                (machine, ManualReport::Pause { operation, good, until_ms, at_ms })
+            }
             Command::Finish { machine, operation, good, scrapped, energy_wh, at } => {
                 let at_ms = self.time(at, Direction::Past)?;
                 (machine, ManualReport::Finish { operation, good, scrapped, energy_wh, at_ms })
@@ -425,11 +449,11 @@ impl Terminal {
         }
     }
 
-    /// The time that was named, as it was understood.
+    /// The times that were named, as they were understood.
     fn understood(&self, question: &Question) -> String {
         let Question::Say { word, .. } = question else { return String::new() };
         let at = |(field, at_ms): (&str, i64)| format!("; {field} = {}", when::instant(at_ms, &self.zone));
-        word.time().map(at).unwrap_or_default()
+        word.times().map(at).collect()
     }
 
     fn programs(&self, json: bool) -> Result<u8, ConsoleError> {
@@ -576,6 +600,10 @@ mod tests {
         assert!(matches!(
             typed("finish lathe-3 b-1/0 --good 3"),
             Ok(Command::Finish { operation: Some(_), .. })
+        ));
+        assert!(matches!(
+            typed("pause lathe-3 --good 4 --until 16:00 --at -5m"),
+            Ok(Command::Pause { good: Some(4), until: Some(_), at: Some(_), .. })
         ));
         assert!(typed("start lathe-3 b-1/x").is_err());
         assert!(typed("fly lathe-3").is_err());

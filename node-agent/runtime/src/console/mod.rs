@@ -201,9 +201,15 @@ pub struct ItemListing {
     pub material: String,
     /// Setup family.
     pub setup_family: String,
-    /// Begun, as far as the coordinator knows.
+    /// Begun and not paused, as far as the coordinator knows.
     pub running: bool,
-    /// Other work started before its end was reported.
+    /// Begun, and then taken off the machine.
+    #[serde(default)]
+    pub paused: bool,
+    /// The good pieces that the coordinator knows of.
+    #[serde(default)]
+    pub pieces_made: u32,
+    /// Paused after all its planned time, so it may lack only the report of its end.
     #[serde(default)]
     pub overtaken: bool,
     /// It will not move but for a disturbance.

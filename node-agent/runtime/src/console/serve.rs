@@ -320,6 +320,8 @@ fn machine_listing(id: String, report: MachineReport, kept: &StoredList) -> Mach
         material: item.material,
         setup_family: item.setup_family,
         running: item.running,
+        paused: item.paused,
+        pieces_made: item.pieces_made,
         overtaken: item.overtaken,
         frozen: item.frozen,
         over,

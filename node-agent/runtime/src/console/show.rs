@@ -141,6 +141,9 @@ fn row(item: &ItemListing, subject: &str, names: usize, at_hand: bool, at: &dyn 
     let standing = match item {
         ItemListing { over: true, .. } => "closed, not acknowledged yet",
         ItemListing { overtaken: true, .. } => "started; report its result",
+        ItemListing { paused: true, .. } if at_hand => "resumed, not acknowledged yet",
+        ItemListing { paused: true, pieces_made: 0, .. } => "paused",
+        ItemListing { paused: true, pieces_made, .. } => &format!("paused, {pieces_made} made"),
         ItemListing { running: true, .. } => "started",
         ItemListing { frozen: true, .. } => "frozen",
         _ => "",
@@ -208,6 +211,8 @@ mod tests {
             material: "6061".to_owned(),
             setup_family: "vise".to_owned(),
             running: start_s == 0,
+            paused: false,
+            pieces_made: 0,
             overtaken: name == "b-1/0",
             frozen: true,
             over: name == "b-3/0",
@@ -257,6 +262,14 @@ lathe-3  producing  (manual, reported at the console)  in progress: b-2/0
     and 2 more
 ";
         assert_eq!(listing(&plant, None, &TimeZone::UTC), expected);
+    }
+
+    #[test]
+    fn a_paused_item_shows_its_count() {
+        let paused = ItemListing { paused: true, pieces_made: 4, ..item("b-2/0", 3_600) };
+        let shown = row(&paused, "6061", 5, false, &|at_ms| time(at_ms, 0, &TimeZone::UTC));
+
+        assert!(shown.ends_with("  paused, 4 made"), "{shown}");
     }
 
     #[test]

@@ -89,5 +89,5 @@ fn a_person_may_start_pool_work_during_own_work_but_not_assumed_work() {
     tracker.set_items(vec![own(10, 200, 4, false), item("b", 50, 40, 2)]);
     assert_eq!(start(&mut tracker, 10, "").unwrap(), "w/0 started");
     assert!(start(&mut tracker, 20, "").is_err());
-    assert_eq!(start(&mut tracker, 50, "").unwrap(), "b/0 started");
+    assert_eq!(start(&mut tracker, 50, "").unwrap(), "b/0 started; w/0 is paused");
 }
