@@ -130,7 +130,7 @@ Example:
     /// Take a step on a booking: accept-job, counter, send, receive, message and more
     #[command(subcommand)]
     Act(fulfilment::act::ActCommand),
-    /// Report work by hand: start, progress, finish, scrap, down, up
+    /// Report work by hand: start, progress, pause, finish, scrap, down, up
     #[command(subcommand)]
     Report(fulfilment::report::ReportCommand),
     /// Manage your company's settings: show, site, exclude, allow, channel

@@ -3,8 +3,8 @@
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use millpool_proto::v1::{
-    Account, BookingStatus, DisturbanceCause, DisturbanceKind, MachineClass, MachineState, Objective,
-    OperationState, OrderStage, Price, PriceLine, Role, Shift, Size, Supplies, SupplyAmounts,
+    Account, Assignment, BookingStatus, DisturbanceCause, DisturbanceKind, MachineClass, MachineState,
+    Objective, OperationState, OrderStage, Price, PriceLine, Role, Shift, Size, Supplies, SupplyAmounts,
 };
 use millpool_tables::billing::{kinds, labels};
 use millpool_tables::values::Clock;
@@ -295,11 +295,20 @@ pub(crate) fn order_stage(stage: OrderStage) -> String {
 }
 
 /// How far an operation is.
-pub(crate) fn operation_state(state: OperationState) -> &'static str {
-    match state {
-        OperationState::Planned => "planned",
-        OperationState::Running => "running",
-        OperationState::Finished => "finished",
+pub(crate) fn operation_state(place: &Assignment) -> String {
+    match place.state() {
+        OperationState::Planned => "planned".to_owned(),
+        OperationState::Running if place.paused_at_s > 0 => paused(place.pieces_good),
+        OperationState::Running => "running".to_owned(),
+        OperationState::Finished => "finished".to_owned(),
+    }
+}
+
+/// The state of paused work, with its count.
+pub(crate) fn paused(pieces_made: u32) -> String {
+    match pieces_made {
+        0 => "paused".to_owned(),
+        pieces => format!("paused ({} made)", grouped(pieces.into())),
     }
 }
 

@@ -335,7 +335,7 @@ impl Chart<'_> {
         let (x, top, height) = (start + 0.5, row_top + 4.0, ROW - 8.0);
         let width = (end - start - 1.0).max(1.0);
         let state = place.state();
-        let running = state == OperationState::Running;
+        let running = state == OperationState::Running && place.paused_at_s == 0;
         let fill = colour(&entry.booking_id);
         let pale = if state == OperationState::Finished { " opacity=\".42\"" } else { "" };
         self.canvas.put(format_args!("<g{pale}><title>{}</title>", escaped(&self.told(entry, place))));
@@ -372,7 +372,7 @@ impl Chart<'_> {
             0 => String::new(),
             seconds => format!(", {} changeover", display::duration(i64::from(seconds))),
         };
-        let state = display::operation_state(place.state());
+        let state = display::operation_state(place);
         let (booking, family) =
             (lot_name(entry), if entry.setup_family.is_empty() { "none" } else { &entry.setup_family });
         format!(

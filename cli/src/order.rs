@@ -37,8 +37,8 @@ pub(crate) struct OrderArgs {
     /// a wait: 'heat-treatment wait=2d'. Replaces the whole route
     #[arg(long = "op", value_name = "STEP", value_parser = operation)]
     pub(crate) operations: Vec<Operation>,
-    /// When every operation may pause: never, pieces or anywhere [default: never, or between pieces if the lot fits no
-    /// open window]
+    /// When every operation may pause, for closed hours or other work: never, pieces, anywhere, or
+    /// auto (between pieces only if the lot fits no open window) [default: pieces]
     #[arg(long, value_name = "RULE", value_parser = flag(values::pause_rule))]
     pub(crate) pause: Option<PauseRule>,
     /// Split the order into at most this many sub-lots if that meets the due date: 1 to 32, or auto [default: 1]
@@ -151,9 +151,6 @@ impl OrderArgs {
         if !self.operations.is_empty() {
             (order.wait_before_s, order.outside_step_before) = (0, String::new());
             order.route = self.operations.clone();
-            for step in order.route.iter_mut().filter(|step| step.pause == 0 && !step.splittable) {
-                step.set_pause(PauseRule::Automatic);
-            }
         }
         route::fold_outside_steps(order)?;
         if let Some(rule) = self.pause {
@@ -170,13 +167,15 @@ fn drop_outdated_diameter(order: &mut Order) {
     }
 }
 
-/// An order file. An operation that states neither `pause` nor `splittable` gets the automatic rule.
+/// An order file. An operation that states only `splittable = false` never pauses.
 fn from_file(path: &Path, clock: &Clock) -> Result<Order, Failure> {
     let mut value = json::file(path)?;
     let steps = value.get_mut("route").and_then(Value::as_array_mut).into_iter().flatten();
-    for step in steps.filter_map(Value::as_object_mut).filter(|step| !step.contains_key("splittable")) {
-        step.entry("pause").or_insert(PauseRule::Automatic.as_str_name().into());
+    let unsplittable = steps.filter(|step| step["splittable"] == false);
+    for step in unsplittable.filter_map(Value::as_object_mut) {
+        step.entry("pause").or_insert(PauseRule::Never.as_str_name().into());
     }
+
     let diameter_mm = value["size"].as_str().map_or(0, values::diameter_mm);
     let mut order: Order =
         json::read("Order", value, clock).map_err(|told| format!("--order {}: {told}", path.display()))?;
@@ -245,6 +244,24 @@ mod tests {
         assert_eq!(order.due_s, clock.now_s() + 3 * 86_400 + 14 * 3600 + 1800);
         assert_eq!(order.route[0].run_s_per_piece, 360);
         assert_eq!(order.excluded_plants, ["ya-1", "bo-2"], "whom the file excludes stays excluded");
+    }
+
+    #[test]
+    fn an_amendment_keeps_the_pause_rule_unless_it_gives_one() {
+        let clock = Clock { now: "2026-11-25T02:30:00Z".parse().unwrap(), zone: jiff::tz::TimeZone::UTC };
+        let route = |step: &str| vec![operation(step).unwrap()];
+        let booked = Order { route: route("mill run=6m pause=never"), ..Order::default() };
+
+        for (args, expected) in [
+            (OrderArgs { quantity: Some(30), ..OrderArgs::default() }, "mill, run 6 min, pauses never"),
+            (OrderArgs { pause: Some(PauseRule::BetweenPieces), ..OrderArgs::default() }, "mill, run 6 min"),
+            (
+                OrderArgs { operations: route("mill run=6m splittable"), ..OrderArgs::default() },
+                "mill, run 6 min, pauses anywhere",
+            ),
+        ] {
+            assert_eq!(route::in_words(&args.amend(booked.clone(), &clock).unwrap()), expected);
+        }
     }
 
     #[test]

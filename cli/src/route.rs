@@ -132,13 +132,14 @@ pub(crate) fn wait_in_words(wait_s: u32, outside_step: &str) -> String {
     }
 }
 
-/// When an operation may pause. Empty if it does not.
+/// When an operation may pause. Empty for the default, which is between pieces.
 pub(crate) fn pause_in_words(step: &Operation) -> &'static str {
     match step.pause() {
-        PauseRule::BetweenPieces => "between pieces",
+        PauseRule::Never => "never",
+        PauseRule::Automatic => "only if it must",
         PauseRule::Anywhere => "anywhere",
         PauseRule::Unspecified if step.splittable => "anywhere",
-        PauseRule::Unspecified | PauseRule::Never | PauseRule::Automatic => "",
+        PauseRule::Unspecified | PauseRule::BetweenPieces => "",
     }
 }
 

@@ -10,7 +10,7 @@ use crate::failure::Failure;
 use crate::output::{Output, Sheet, printable};
 use crate::{display, route};
 use clap::{Args, Subcommand};
-use millpool_proto::v1::{self, AnswerEnquiryRequest, AskedPlant, Enquiry, EnquiryStage, Order, PauseRule};
+use millpool_proto::v1::{self, AnswerEnquiryRequest, AskedPlant, Enquiry, EnquiryStage, Order};
 use millpool_tables::values::{self, When, flag};
 use std::collections::BTreeSet;
 
@@ -273,10 +273,6 @@ fn answer(args: &AnswerArgs) -> Result<AnswerEnquiryRequest, Failure> {
     } else {
         route::fold_outside_steps(&mut work)?;
     }
-    work.route
-        .iter_mut()
-        .filter(|step| step.pause == 0 && !step.splittable)
-        .for_each(|step| step.set_pause(PauseRule::Automatic));
 
     let size = args.size.as_deref();
     let material =

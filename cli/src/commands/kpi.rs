@@ -24,6 +24,7 @@ quality         good pieces / pieces made (GQ / PQ)
 OEE             availability x effectiveness x quality
 setup           setup time / setup and production time (AUST / (APT + AUST))
 unknown         share of lent time with no reported state; counts as neither production nor setup
+own work        working time of the plant's own orders; not part of any ratio
 
 A machine is busy while an operation is in progress. Busy time outside the lent time is not part of any ratio. Days \
 and shifts are defined by the alliance's policy. Every day or shift that starts within the period counts in full, so \
@@ -189,6 +190,7 @@ fn particulars(i: &Indicators, output: &mut Output) -> Result<(), Failure> {
                 display::duration(i.busy_besides_s)
             ),
         ),
+        ("own work", format!("{:>7}  on own orders; not part of any ratio", display::duration(i.own_s))),
         ("energy", energy(i)),
         ("emissions", display::carbon(i.carbon_g)),
     ])?;
@@ -241,6 +243,7 @@ fn table(
         ">OEE",
         ">SETUP",
         ">UNKNOWN",
+        ">OWN WORK",
         ">ENERGY",
         ">MEASURED",
         ">EMISSIONS",
@@ -255,6 +258,7 @@ fn table(
             [i.allocation, i.utilisation, i.availability, i.effectiveness, i.quality, i.oee, i.setup_ratio];
         let figures = shares.map(display::ratio).into_iter().chain([
             display::share(i.unknown_s, i.planned_busy_s),
+            display::duration(i.own_s),
             display::energy(energy_wh.unsigned_abs()),
             display::share(i.energy_measured_wh, energy_wh),
             display::carbon(i.carbon_g),
@@ -284,7 +288,7 @@ fn csv(rows: &[Indicators], output: &mut Output) -> Result<(), Failure> {
     output.line(format!(
         "group_id,start_s,end_s,machines,planned_busy_s,busy_s,production_s,setup_s,lent_unknown_s,busy_besides_s,{},\
         pieces_good,pieces_scrapped,run_planned_s,energy_measured_wh,energy_modelled_wh,carbon_g,\
-        allocation,utilisation,availability,effectiveness,quality,oee,setup_ratio",
+        allocation,utilisation,availability,effectiveness,quality,oee,setup_ratio,own_s",
         states.join(",")
     ))?;
     for i in rows {
@@ -315,8 +319,9 @@ fn csv(rows: &[Indicators], output: &mut Output) -> Result<(), Failure> {
         let shares =
             [i.allocation, i.utilisation, i.availability, i.effectiveness, i.quality, i.oee, i.setup_ratio];
         let shares = shares.map(|share| share.map_or_else(String::new, |share| format!("{share:.6}")));
-        let cells: Vec<_> =
+        let mut cells: Vec<_> =
             [i.group_id.clone()].into_iter().chain(numbers.map(|n| n.to_string())).chain(shares).collect();
+        cells.push(i.own_s.to_string());
         output.line(cells.join(","))?;
     }
     Ok(())

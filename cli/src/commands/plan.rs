@@ -7,7 +7,7 @@ use crate::failure::Failure;
 use crate::gantt::{self, Grouping};
 use crate::output::{Output, Sheet, Tone};
 use clap::{Args, ValueEnum};
-use millpool_proto::v1::{GetPlanRequest, GetPlanResponse, Machine, OperationState, PlanEntry};
+use millpool_proto::v1::{Assignment, GetPlanRequest, GetPlanResponse, Machine, OperationState, PlanEntry};
 use millpool_tables::values::{When, flag};
 use std::path::{Path, PathBuf};
 
@@ -183,7 +183,7 @@ fn table(plan: &GetPlanResponse, machines: &[Machine], output: &mut Output) -> R
                 (Tone::Plain, gantt::lot_name(entry)),
                 (Tone::Plain, place.operation.to_string()),
                 (Tone::Plain, entry.setup_family.clone()),
-                (Tone::Plain, state(entry).to_owned()),
+                (Tone::Plain, state(entry, &place)),
             ],
         ));
     }
@@ -210,11 +210,10 @@ fn table(plan: &GetPlanResponse, machines: &[Machine], output: &mut Output) -> R
     Ok(output.sheet(&sheet)?)
 }
 
-fn state(entry: &PlanEntry) -> &'static str {
-    let state = entry.assignment.as_ref().map_or(OperationState::Planned, |place| place.state());
-    match state {
-        OperationState::Planned if entry.frozen => "frozen",
-        state => display::operation_state(state),
+fn state(entry: &PlanEntry, place: &Assignment) -> String {
+    match place.state() {
+        OperationState::Planned if entry.frozen => "frozen".to_owned(),
+        _ => display::operation_state(place),
     }
 }
 

@@ -261,9 +261,9 @@ pub(crate) fn assignments(order: &Order, places: &[Assignment], output: &Output,
     for place in places {
         let step = order.route.get(place.operation as usize);
         let state = match place.state() {
-            _ if !states => "",
-            OperationState::Planned if place.end_s <= output.clock.now_s() => "not started",
-            state => display::operation_state(state),
+            _ if !states => String::new(),
+            OperationState::Planned if place.end_s <= output.clock.now_s() => "not started".to_owned(),
+            _ => display::operation_state(place),
         };
         sheet.row([
             count_if(place.sub_lot > 0, place.sub_lot),
@@ -278,7 +278,7 @@ pub(crate) fn assignments(order: &Order, places: &[Assignment], output: &Output,
             display::duration(i64::from(place.changeover_s)),
             step.map_or("", route::pause_in_words).to_owned(),
             step.map_or_else(String::new, |step| route::wait_in_words(step.wait_s, &step.outside_step)),
-            state.to_owned(),
+            state,
             count_if(has_losses, place.pieces_good),
             count_if(has_losses, place.pieces_scrapped),
             count_source(place.count_source()).to_owned(),

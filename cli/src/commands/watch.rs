@@ -195,6 +195,12 @@ fn difference(before: &Booking, after: &Booking, output: &Output) -> String {
             lot => format!("{} of sub-lot {lot}", place.operation),
         };
         match was {
+            Some(was) if was.paused_at_s == 0 && place.paused_at_s > 0 => {
+                changes.push(format!("operation {number} {}", display::paused(place.pieces_good)));
+            }
+            Some(was) if was.state == place.state && was.paused_at_s > 0 && place.paused_at_s == 0 => {
+                changes.push(format!("operation {number} resumed on {}", place.machine_id));
+            }
             Some(was) if was.state != place.state => changes.push(match place.state() {
                 OperationState::Running => format!("operation {number} started on {}", place.machine_id),
                 OperationState::Finished => format!("operation {number} finished on {}", place.machine_id),

@@ -3,7 +3,7 @@
 use crate::fake::pool::{Pool, with_order};
 use crate::fake::sample;
 use expect_test::expect;
-use millpool_proto::v1::OperationState;
+use millpool_proto::v1::{DisturbanceCause, OperationState};
 
 #[tokio::test]
 async fn book_shows_the_promise() {
@@ -69,6 +69,18 @@ async fn show_tells_of_scrapped_pieces_and_of_what_nobody_has_begun() {
     for end in ["STATE GOOD SCRAPPED", "finished 18 2", "not started 0 0"] {
         assert!(rows.iter().any(|row| row.ends_with(end)), "{end}: {shown}");
     }
+}
+
+#[tokio::test]
+async fn show_tells_of_a_pause_and_its_count() {
+    let mut booking = sample::booking_at_risk("B000042");
+    booking.disturbances[0].set_cause(DisturbanceCause::JobPaused);
+    let place = &mut booking.assignments[0];
+    place.set_state(OperationState::Running);
+    (place.paused_at_s, place.pieces_good) = (sample::NOW_S, 8);
+
+    let shown = Pool::new().with_booking(booking).run(&["show", "B000042"]).await.answers;
+    assert!(shown.contains("paused (8 made)") && shown.contains("job paused"), "{shown}");
 }
 
 #[tokio::test]

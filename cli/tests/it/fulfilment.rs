@@ -272,6 +272,27 @@ async fn a_dry_run_shows_the_money_and_changes_nothing() {
 }
 
 #[tokio::test]
+async fn a_pause_sends_its_count_and_times() {
+    let pool = pool();
+    let line = "report pause B000042 --op 1 --machine m --good 8 --until +2h --at now --confirm";
+    let ran = run(&pool, line).await;
+    assert_eq!(ran.exit_code, 0, "{}", ran.notices);
+
+    let sent = pool.cluster.state.lock().unwrap().reports.pop().unwrap();
+    let paused =
+        OperationPaused { booking_id: ID.into(), operation: 1, pieces_good: 8, resumes_at_s: NOW_S + 7_200 };
+    assert_eq!(sent.report, Some(report_work_request::Report::Paused(paused)));
+    assert_eq!((sent.at_s, sent.confirmed), (NOW_S, true));
+}
+
+#[tokio::test]
+async fn the_dry_run_of_a_finish_shows_the_worked_time() {
+    let ran = run(&pool(), "report finish B000042 --op 0 --machine m --good 20 --dry-run").await;
+
+    assert!(ran.answers.contains("\nWorked time: 2 h 30 min.\n"), "{}{}", ran.answers, ran.notices);
+}
+
+#[tokio::test]
 async fn track_shows_who_is_waited_for_and_what_is_disputed() {
     let pool = pool();
     pool.shows(&["track", ID, "--movements"], expect![[r#"

@@ -62,7 +62,7 @@ async fn an_order_file_takes_what_the_flags_take() {
     );
     assert_eq!(
         column("pause"),
-        json!(["PAUSE_RULE_AUTOMATIC", "PAUSE_RULE_BETWEEN_PIECES", "PAUSE_RULE_UNSPECIFIED"])
+        json!(["PAUSE_RULE_UNSPECIFIED", "PAUSE_RULE_BETWEEN_PIECES", "PAUSE_RULE_NEVER"])
     );
 
     let utf_16: Vec<u8> =
@@ -74,6 +74,9 @@ async fn an_order_file_takes_what_the_flags_take() {
     let order = sent("order.txt", gbk, &flags).await;
     assert_eq!((&order["material"], &order["quantity"]), (&json!("铝合金"), &json!(20)));
     assert_eq!((&order["wait_before_s"], &order["machines_max"]), (&json!(DAY_S), &json!(3)));
+    assert_eq!(order["route"][0]["pause"], "PAUSE_RULE_UNSPECIFIED");
+
+    let order = sent("order.toml", TOML.as_bytes(), &["--pause", "auto"]).await;
     assert_eq!(order["route"][0]["pause"], "PAUSE_RULE_AUTOMATIC");
 }
 
@@ -104,7 +107,7 @@ async fn a_late_split_booking_shows_its_sub_lots_and_waits() {
     let order = booking.order.as_mut().unwrap();
     order.due_s = booking.completes_at_s - 2 * DAY_S;
     (order.route[0].wait_s, order.route[0].outside_step) = (172_800, "anodising".to_owned());
-    order.route[0].set_pause(PauseRule::BetweenPieces);
+    order.route[0].set_pause(PauseRule::Never);
     (order.route[1].class, order.route[1].class_name) = (MachineClass::Other.into(), "wire-edm".to_owned());
     let lot = |sub_lot, sub_lot_quantity| {
         booking.assignments.iter().map(move |at| Assignment { sub_lot, sub_lot_quantity, ..at.clone() })
@@ -112,10 +115,7 @@ async fn a_late_split_booking_shows_its_sub_lots_and_waits() {
     booking.assignments = lot(1, 12).chain(lot(2, 8)).collect();
     let pool = Pool::new().with_booking(booking);
     let shown = printed(&pool, &["show", "B000001"]).await;
-    assert_has(
-        &shown,
-        &["late by 2 d", "1 12 0 five-axis", "2 8 1 wire-edm", "between pieces 2 d anodising"],
-    );
+    assert_has(&shown, &["late by 2 d", "1 12 0 five-axis", "2 8 1 wire-edm", "never 2 d anodising"]);
     assert_has(&printed(&pool, &["list"]).await, &["LATE BY", " 2 d "]);
 }
 

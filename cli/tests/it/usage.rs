@@ -102,7 +102,7 @@ async fn help_and_completions() {
         Commands for plants:
           dispatch     Show a plant's dispatch list, with own and pool work in sequence
           jobs         Search your plants' current and past jobs
-          report       Report work by hand: start, progress, finish, scrap, down, up
+          report       Report work by hand: start, progress, pause, finish, scrap, down, up
           own          Plan your own orders: add, list, show, pin, replan, board, load, buy and more
           plan         Show the production plan
           plants       Manage plants: list, show, put

@@ -302,8 +302,8 @@ pub fn notices(notices: impl Iterator<Item = DispatchNotice>, language: Language
     notices.filter_map(label).map(|label| language.choose(bilingual(label))).collect()
 }
 
-/// [`plan`], with three more columns for the destinations of accepted jobs if the plants' `todos` have any. Either has a last
-/// column for notices if the plan has any.
+/// [`plan`], with three more columns for the destinations of accepted jobs if the plants' `todos` have any. Either has a
+/// column for notices if the plan has any, and one for the count if a job is paused.
 pub fn dispatch_list(
     plan: &GetPlanResponse,
     bookings: &[Booking],

@@ -4,6 +4,7 @@ use super::{lists, track, words};
 use crate::client::Client;
 use crate::commands::repeat::RepeatArgs;
 use crate::commands::{Context, consequences, machine_names};
+use crate::display;
 use crate::failure::Failure;
 use clap::{Args, Subcommand};
 use millpool_proto::v1::report_work_request::Report;
@@ -12,7 +13,7 @@ use millpool_tables::values::{self, Clock, When, flag};
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum ReportCommand {
-    /// An operation has started
+    /// An operation has started or resumed; whatever ran on its machine is paused
     Start {
         #[command(flatten)]
         work: Work,
@@ -32,6 +33,19 @@ pub(crate) enum ReportCommand {
         /// Insist on a count or an end that was refused as implausible
         #[arg(long)]
         confirm: bool,
+    },
+    /// An operation was taken off its machine before its end; 'report start' resumes it
+    Pause {
+        #[command(flatten)]
+        work: Work,
+        /// Good pieces so far [default: the last count]
+        #[arg(long, value_name = "N", value_parser = flag(values::count))]
+        good: Option<u32>,
+        /// When pool work is expected to resume [default: as soon as the machine is free]
+        #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
+        until: Option<When>,
+        #[command(flatten)]
+        time: Time,
     },
     /// An operation is finished
     Finish {
@@ -107,13 +121,13 @@ pub(crate) struct Sending {
     repeat: RepeatArgs,
 }
 
-/// The time of a start or a finish.
+/// The time of a start, a pause or a finish.
 #[derive(Args, Debug)]
 pub(crate) struct Time {
     /// When it happened, e.g. 'today 09:30' [default: now]
     #[arg(long, value_name = "TIME", value_parser = flag(When::read))]
     at: Option<When>,
-    /// Insist on a report that was refused as implausible; the buyer sees this
+    /// Insist on a report that was refused as implausible or against the order; the buyer sees this
     #[arg(long)]
     confirm: bool,
 }
@@ -168,6 +182,7 @@ impl ReportCommand {
         match self {
             Self::Start { work, .. }
             | Self::Progress { work, .. }
+            | Self::Pause { work, .. }
             | Self::Finish { work, .. }
             | Self::Scrap { work, .. } => (Some(work), &work.sending),
             Self::Down { sending, .. } | Self::Up { sending, .. } => (None, sending),
@@ -186,7 +201,7 @@ impl ReportCommand {
                 .map_err(|error| format!("{flag}: {error}"))
         };
         let mut request = ReportWorkRequest { machine_id, ..Default::default() };
-        if let Self::Start { time, .. } | Self::Finish { time, .. } = self {
+        if let Self::Start { time, .. } | Self::Pause { time, .. } | Self::Finish { time, .. } = self {
             (request.at_s, request.confirmed) = (seconds("--at", &time.at)?, time.confirm);
         }
         if let Self::Progress { confirm, .. } = self {
@@ -204,6 +219,12 @@ impl ReportCommand {
                 pieces_good: *good,
                 expected_end_s: seconds("--until", until)?,
                 ..Default::default()
+            }),
+            Self::Pause { good, until, .. } => Report::Paused(v1::OperationPaused {
+                booking_id,
+                operation,
+                pieces_good: good.unwrap_or(0),
+                resumes_at_s: seconds("--until", until)?,
             }),
             // The API would read this as "not counted", and charge every piece.
             Self::Finish { good: 0, scrapped: 0, .. } => {
@@ -255,6 +276,7 @@ pub(crate) async fn run(command: &ReportCommand, context: &mut Context<'_>) -> R
     if response.as_ref().is_err_and(|error| error.metadata("field") == Some("confirmed")) {
         context.output.notice(match command {
             ReportCommand::Progress { .. } => "Correct --good or --until, or insist with --confirm.",
+            ReportCommand::Pause { .. } => "Correct the report, or insist with --confirm.",
             _ => "Give the real times with --at and --started, or insist with --confirm.",
         })?;
     }
@@ -262,6 +284,9 @@ pub(crate) async fn run(command: &ReportCommand, context: &mut Context<'_>) -> R
     if sending.dry_run {
         return context.output.answer("ReportWorkResponse", &response, |output| {
             output.line("The report would be accepted.")?;
+            if response.worked_s > 0 {
+                output.line(format!("Worked time: {}.", display::duration(response.worked_s)))?;
+            }
             consequences::print(&response.consequences, output)
         });
     }

@@ -112,6 +112,7 @@ fn bars(board: &GetPlanningBoardResponse, output: &Output) -> Sheet {
             pieces::made(bar, reports_progress(board)),
             remarks(&[
                 (bar.running, running(bar)),
+                (bar.paused, "paused"),
                 (bar.late, "late"),
                 (bar.pinned, "pinned"),
                 (bar.run > 0, &format!("run {}", bar.run)),

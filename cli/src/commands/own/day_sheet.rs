@@ -85,6 +85,7 @@ fn sheet(bars: &[BoardBar], reports_progress: bool, clock: &Clock) -> Sheet {
             bar.next_place.clone(),
             remarks(&[
                 (bar.running, board::running(bar)),
+                (bar.paused, "paused"),
                 (bar.late, "late"),
                 (bar.run > 0, &format!("run {}", bar.run)),
                 (bar.keeps_setup, "setup kept"),

@@ -76,8 +76,9 @@ fn cells(item: &DispatchItem, jobs: &[Job]) -> [String; 9] {
         item.pieces.saturating_add(uncounted).to_string(),
         remarks(&[
             (item.running, if is_assumed { "running (assumed)" } else { "running" }),
+            (item.paused || item.overtaken, &display::paused(item.pieces_made)),
             (uncounted > 0, &format!("{uncounted} assumed made")),
-            (item.overtaken, "interrupted"),
+            (item.overtaken, "report its finish or resume it"),
             (item.waits_for_part, "waits for parts"),
             (item.can_start_now, "can start now"),
             (item.late_s > 0, &display::late(item.late_s)),
@@ -97,6 +98,15 @@ mod tests {
         let [.., pieces, state, _] = cells(&DispatchItem { pieces: 126, own, ..Default::default() }, &[]);
 
         assert_eq!([pieces, state], ["500", "374 assumed made"]);
+    }
+
+    #[test]
+    fn a_paused_item_shows_its_count() {
+        let paused = DispatchItem { paused: true, pieces_made: 8, ..Default::default() };
+        let overtaken = DispatchItem { paused: true, overtaken: true, ..Default::default() };
+
+        assert_eq!(cells(&paused, &[])[7], "paused (8 made)");
+        assert_eq!(cells(&overtaken, &[])[7], "paused, report its finish or resume it");
     }
 
     #[test]

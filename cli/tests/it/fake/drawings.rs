@@ -125,7 +125,11 @@ impl ShopFloorService for Service {
     ) -> Result<Response<ReportWorkResponse>, Status> {
         let header = self.header();
         self.serve("ReportWork", |state| {
-            Ok(ReportWorkResponse { header, consequences: state.report(request.into_inner())? })
+            let request = request.into_inner();
+            let is_finish = matches!(request.report, Some(report_work_request::Report::Finished(_)));
+            let worked_s = if request.preview && is_finish { 9_000 } else { 0 };
+
+            Ok(ReportWorkResponse { header, consequences: state.report(request)?, worked_s })
         })
         .await
     }

@@ -78,10 +78,7 @@ fn outside(plan: &GetPlanResponse, bookings: &[Booking]) -> Vec<Fault> {
         };
         let order = orders.get(entry.booking_id.as_str());
         let operation = order.and_then(|order| order.route.get(place.operation as usize));
-        let pauses = operation.is_some_and(|operation| match operation.pause() {
-            PauseRule::Unspecified => operation.splittable,
-            rule => rule != PauseRule::Never,
-        });
+        let pauses = operation.is_some_and(|operation| operation.pause() != PauseRule::Never);
         let windows = open.get(entry.machine_id.as_str()).copied().unwrap_or_default();
         let inside = |window: &Window| {
             window.start_s <= place.start_s

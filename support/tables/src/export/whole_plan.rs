@@ -32,6 +32,7 @@ enum State {
     #[default]
     Planned,
     Running,
+    Paused,
     Finished,
     Changeover,
     Unplanned,
@@ -51,6 +52,8 @@ struct Row<'a> {
     /// The index in the route.
     operation: Option<u32>,
     pieces: u32,
+    /// The count of a paused operation.
+    pieces_made: u32,
     material: &'a str,
     outside_step: &'a str,
     destination: Option<&'a Stop>,
@@ -69,6 +72,7 @@ struct Groups {
     destinations: bool,
     notices: bool,
     own_work: bool,
+    pauses: bool,
 }
 
 impl WholePlan {
@@ -86,6 +90,7 @@ impl WholePlan {
             destinations: !stops.is_empty(),
             notices: self.plan.entries.iter().any(|entry| !entry.notices.is_empty()),
             own_work: !self.own_orders.is_empty(),
+            pauses: self.plan.entries.iter().flat_map(|entry| &entry.assignment).any(|at| at.paused_at_s > 0),
         };
 
         let mut rows: Vec<_> =
@@ -162,11 +167,13 @@ fn pool_row<'a>(
         changeover_s: at.changeover_s,
         state: match at.state() {
             OperationState::Planned => State::Planned,
+            OperationState::Running if at.paused_at_s > 0 => State::Paused,
             OperationState::Running => State::Running,
             OperationState::Finished => State::Finished,
         },
         operation: Some(at.operation),
         pieces: at.sub_lot_quantity,
+        pieces_made: if at.paused_at_s > 0 { at.pieces_good } else { 0 },
         destination: stops.get(&(lot.as_str(), at.operation)).copied(),
         notices: entry.notices().collect(),
         lot,
@@ -293,6 +300,9 @@ fn columns(groups: Groups) -> Vec<&'static str> {
             bilingual(msg!("label-export-pieces-assumed", "pieces assumed")),
         ]);
     }
+    if groups.pauses {
+        columns.push(bilingual(msg!("label-export-made-before-pause", "made before the pause")));
+    }
     columns
 }
 
@@ -333,6 +343,9 @@ impl Row<'_> {
                 count(self.pieces_assumed),
             ]);
         }
+        if groups.pauses {
+            cells.push(count(self.pieces_made));
+        }
         cells
     }
 }
@@ -342,6 +355,7 @@ impl State {
         bilingual(match self {
             Self::Planned => msg!("label-export-planned", "planned"),
             Self::Running => msg!("label-export-running", "running"),
+            Self::Paused => msg!("label-export-paused", "paused"),
             Self::Finished => msg!("label-export-finished", "finished"),
             Self::Changeover => msg!("label-export-changeover", "changeover"),
             Self::Unplanned => msg!("label-export-unplanned", "unplanned"),

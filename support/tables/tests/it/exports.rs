@@ -3,8 +3,8 @@
 use crate::clock;
 use calamine::{Data, Reader as _, Xlsx};
 use millpool_proto::v1::{
-    Assignment, DispatchNotice, EntryKind, GetPlanResponse, LedgerItem, OwnOrder, OwnOrderView, OwnPieces,
-    OwnStep, OwnStepView, PlanEntry, Statement, StatementLine, StatementPart,
+    Assignment, DispatchNotice, EntryKind, GetPlanResponse, LedgerItem, OperationState, OwnOrder,
+    OwnOrderView, OwnPieces, OwnStep, OwnStepView, PlanEntry, Statement, StatementLine, StatementPart,
 };
 use millpool_tables::write::{Format, Language};
 use millpool_tables::{billing, export};
@@ -41,6 +41,22 @@ fn every_form_of_a_statement_gives_the_cause_of_a_line_without_evidence() {
     let mut workbook = Xlsx::new(Cursor::new(file(Format::Xlsx))).expect("a workbook");
     let lines = workbook.worksheet_range_at(0).expect("a sheet").expect("readable");
     assert!(lines.used_cells().any(|(.., cell)| *cell == Data::String(note.into())));
+}
+
+#[test]
+fn a_plan_shows_a_paused_job_with_its_count() {
+    let state = OperationState::Running.into();
+    let assignment = Some(Assignment { state, paused_at_s: 60, pieces_good: 8, ..Default::default() });
+    let plan = GetPlanResponse {
+        entries: vec![PlanEntry { assignment, ..Default::default() }],
+        ..Default::default()
+    };
+
+    let bytes =
+        export::plan(&plan, &[], &clock().zone, Language::English).write(Format::Csv).expect("a table");
+    let csv = String::from_utf8(bytes).expect("text");
+    assert!(csv.contains(",then,made before the pause") && csv.contains(",paused,"), "{csv}");
+    assert!(csv.trim_end().ends_with(",8"), "{csv}");
 }
 
 #[test]
