@@ -7,13 +7,16 @@ use crate::base::window::{TICK_S, Window, ceil_tick, floor_tick};
 use crate::command::Command;
 use crate::orders::booking::{Booking, DisturbanceKind, Place};
 use crate::orders::disturbance::DisturbanceCause;
+use crate::orders::pause::Pause;
 use crate::schedule::line::{Occupation, Phase, Station};
 use crate::schedule::rescheduling::Cause;
 use crate::state::State;
 use std::collections::BTreeSet;
 
-/// A resumption may be this late before the plan follows, seconds.
+/// A resumption may be at least this late before the plan follows, seconds.
 const GRACE_S: i64 = 1800;
+/// After this long, a pause tends to last, and the plan follows less often; seconds.
+const LONG_PAUSE_S: i64 = 2 * 86_400;
 
 impl State {
     /// Plans the rests on the machines that a command has concerned.
@@ -35,7 +38,8 @@ impl State {
     pub(crate) fn next_resumption(&self) -> Option<i64> {
         let due = self.paused_work().filter_map(|(machine, id, operation)| {
             let station = self.stations().get(machine).filter(|station| self.is_online(station))?;
-            Some(station.line[station.find(id, *operation)?].start + GRACE_S)
+            let pause = self.bookings().get(id)?.steps[*operation as usize].pause()?;
+            Some(overdue_at(pause, station.line[station.find(id, *operation)?].start))
         });
         due.min()
     }
@@ -85,7 +89,7 @@ impl State {
         let old_start = old.map(|old| old.start);
 
         // It may have resumed without a report.
-        let is_waited_for = |start: &i64| self.now < start + GRACE_S || !self.is_online(station);
+        let is_waited_for = |start: &i64| self.now < overdue_at(pause, *start) || !self.is_online(station);
         let clock = old_start.filter(is_waited_for).map_or(self.now, |start| start.min(self.now));
         let mut from = ceil_tick(clock.max(free).max(pause.expected_until));
 
@@ -156,6 +160,13 @@ impl State {
         self.resolve_conflicts([machine.clone()].into(), BTreeSet::new(), &cause_on(&station, &before));
         Some(())
     }
+}
+
+/// When a rest that is planned from `start` and has not resumed moves on.
+fn overdue_at(pause: &Pause, start: i64) -> i64 {
+    let length_s = start - pause.since.max(pause.expected_until);
+
+    start + GRACE_S.max((length_s - LONG_PAUSE_S) / 8)
 }
 
 /// The first start in open time from which work fits. Work that may not pause needs one window, if the machine has such.

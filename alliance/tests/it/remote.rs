@@ -118,7 +118,7 @@ fn whoever_has_work_in_hand_operates_it_until_it_is_over() {
     assert!(session(&alliance, session_of_first).is_open());
     // The next one begins, and nobody has told that the first has ended: it is not operated any more.
     alliance.happens("m1", started(&next.id, 0));
-    assert!(why_closed(&alliance, session_of_first).contains("other work has begun"));
+    assert!(why_closed(&alliance, session_of_first).contains("is paused"));
     let Reply::Remote(session_of_next, _) = alliance.ok(buyer("bi"), open_next.clone()) else { panic!() };
     assert!(
         open(&mut alliance, first).unwrap_err().message.english().contains("other work is in progress on m1")
@@ -429,6 +429,16 @@ fn other_work_on_the_machine_ends_a_session() {
     assert_eq!(alliance.happens("m1", started(&booking, 0)), None);
     let id = open(&mut alliance, booking).unwrap();
     alliance.now = EIGHT + HOUR;
+    assert_eq!(alliance.happens("m1", started(&next, 0)), None);
+    assert_eq!(why_closed(&alliance, id), "operation 0 of b000001 is paused");
+}
+
+#[test]
+fn other_work_ends_the_session_of_work_that_has_not_started() {
+    let (mut alliance, booking) = scene();
+    let next = alliance.book_mill("a", 60, "m1", EIGHT + HOUR);
+    let id = open(&mut alliance, booking).unwrap();
+
     assert_eq!(alliance.happens("m1", started(&next, 0)), None);
     assert_eq!(why_closed(&alliance, id), "other work has begun on the machine");
 }

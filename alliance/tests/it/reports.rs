@@ -566,7 +566,7 @@ fn work_that_other_work_was_begun_after_is_known_until_its_plant_tells_how_it_en
     };
     at(&mut alliance, EIGHT, "m1", started(&first, 0));
     assert_eq!(overtaken(&alliance), []);
-    at(&mut alliance, EIGHT + 30 * MINUTE, "m1", started(&second, 0));
+    at(&mut alliance, NINE, "m1", started(&second, 0));
     assert_eq!(overtaken(&alliance), [(Some((first, 0)), EIGHT, NINE)]);
     at(&mut alliance, TEN, "m1", finished(&first, 0));
     assert_eq!(overtaken(&alliance), []);
@@ -579,7 +579,7 @@ fn work_that_is_taken_up_again_after_other_work_has_its_machine() {
     at(&mut alliance, EIGHT, "m1", started(&first, 0));
     at(&mut alliance, EIGHT + 30 * MINUTE, "m1", started(&second, 0));
     at(&mut alliance, EIGHT + 40 * MINUTE, "m1", progress(&first, 0, NINE));
-    assert_eq!(alliance.station("m1").line.len(), 1, "the second one has the machine");
+    assert!(alliance.booking(&first).steps[0].pause().is_some(), "the second one has the machine");
     at(&mut alliance, NINE, "m1", finished(&second, 0));
     let waiting = alliance.book_mill("a", 60, "m1", NINE + 30 * MINUTE);
     at(&mut alliance, NINE + 15 * MINUTE, "m1", progress(&first, 0, TEN));

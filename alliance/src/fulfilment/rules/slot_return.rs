@@ -6,7 +6,7 @@
 use super::*;
 use crate::base::window::Window;
 use crate::orders::disturbance::DisturbanceCause;
-use crate::schedule::line::{Occupation, Phase, Station};
+use crate::schedule::line::{Occupation, Station};
 use crate::schedule::slots::require_changeover;
 
 /// When a machine's outage and started work are expected to end.

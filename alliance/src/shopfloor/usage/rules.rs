@@ -5,7 +5,7 @@ use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId};
 use crate::base::injected::{Bug, planted};
 use crate::base::table::Table;
-use crate::base::window::{LATEST, Window, Windows};
+use crate::base::window::{LATEST, Windows};
 use crate::command::{Event, Happening};
 use crate::orders::booking::{Progress, Step};
 use crate::orders::price;
