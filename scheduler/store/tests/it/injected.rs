@@ -60,7 +60,11 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
     ("fair/stock.rs", "pieces_after", "a_return_of_more_than_the_plant_has_had_is_corrected"),
     ("fair/pay.rs", "pay_lost_trips", "work_on_a_lot_that_another_member_loses_is_paid_both_times"),
     ("reporting/agent.rs", "check_pause_format", "a_pause_needs_format_21"),
-    ("own/rules/reports.rs", "resumes_own_step", "an_own_step_pauses_for_a_pool_start_and_resumes_by_its_own"),
+    (
+        "own/rules/reports.rs",
+        "resumes_own_step",
+        "an_own_step_pauses_for_a_pool_start_and_resumes_by_its_own",
+    ),
     ("rules/upgrade.rs", "bill_all", "bookings_finished_before_the_upgrade_are_billed_on_request"),
     ("arrange/rules.rs", "readdress", "sub_lots_rush_orders_and_amendments_keep_every_rule"),
     // A recorded log has no actors, damaged plans or restores, and is too short to fill a quota.

@@ -28,7 +28,8 @@ fn add_utilisation(income: &mut v1::MachineIncome, state: &State, station: &Stat
     // Without an agent, states are only derived from reports on pool work.
     let has_agent = state.agents().get(&station.machine.plant).is_some();
     let is_on = |spent: Spent| has_agent && !matches!(spent.state, MachineState::Off | MachineState::Unknown);
-    let works = |spent: Spent| has_agent && matches!(spent.state, MachineState::Setup | MachineState::Producing);
+    let works =
+        |spent: Spent| has_agent && matches!(spent.state, MachineState::Setup | MachineState::Producing);
     let unlent_s = usage.seconds_of(|spent| !spent.lent && is_on(spent)).max(usage.unlent_s);
     let own_s = usage.seconds_of(|spent| !spent.in_hand && works(spent)).max(usage.own_s);
 
@@ -50,8 +51,7 @@ pub(crate) async fn get_machine_income(
         let seen = state.stations().iter().filter(|(_, s)| state.viewer().cover(Some(&s.machine.plant)));
         let owners = seen.filter_map(|(id, _)| state.owner_of(id));
         let own = owners.filter(|owner| owner.member.as_str() == account.id()).map(|owner| owner.machine);
-        let mut machines: BTreeMap<_, _> =
-            own.map(|id| (id, v1::MachineIncome::default())).collect();
+        let mut machines: BTreeMap<_, _> = own.map(|id| (id, v1::MachineIncome::default())).collect();
         let mut net_fen = ledger.totals(&account, month).total_fen;
         for entry in books.entries_of(month, 0, Filter::Account(&account)) {
             let (_, entry) = entry?;

@@ -221,7 +221,8 @@ fn own_bar(state: &State, own: &OwnPlan<'_>, held: &Held) -> v1::BoardBar {
         .position(|(run, _)| run.index == lot.index)
         .filter(|_| of.route[k].pieces_elsewhere > 0);
     let station = task.machine.and_then(|m| own.station(m));
-    let is_paused = task.stage == Stage::Running && station.is_some_and(|station| state.runs_pool_job(station));
+    let is_paused =
+        task.stage == Stage::Running && station.is_some_and(|station| state.runs_pool_job(station));
 
     v1::BoardBar {
         id: of.record.id().to_string(),
