@@ -6,7 +6,7 @@
 
 use crate::base::id::{BookingId, MachineId, MemberId, PlantId, PrincipalId};
 use crate::base::refusal::Refusal;
-use crate::base::window::Windows;
+use crate::base::window::{Window, Windows};
 use crate::capacity::lead_time::LeadTime;
 use crate::capacity::registry::Machine;
 use crate::capacity::registry::Role;
@@ -291,9 +291,9 @@ impl State {
         self.own_step_ends(station)
     }
 
-    /// The last reported finish of own work on a machine.
-    pub(crate) fn ask_last_own_finish(&self, station: &Station) -> Option<i64> {
-        self.last_own_finish(station)
+    /// The times of the own steps that were reported on a machine.
+    pub(crate) fn ask_reported_own_work(&self, station: &Station) -> Vec<Window> {
+        self.reported_own_work(station)
     }
 
     /// A machine's working time by its plant's own plan.

@@ -1,12 +1,14 @@
 //! Samples from finished operations. They use metered time, which leaves out breakdowns, closed hours and other work.
 
 use super::series::{ONE, Sample, Series, SeriesKind, midmean, ratio};
+use crate::base::features::Feature;
 use crate::base::id::BookingId;
 use crate::base::window::TICK_S;
 use crate::ledger::Source;
 use crate::orders::booking::{Booking, Progress};
 use crate::orders::price;
 use crate::shopfloor::reports::CountSource;
+use crate::shopfloor::worked::Cutoff;
 use crate::state::{BookingRule, State};
 use std::sync::Arc;
 
@@ -76,7 +78,11 @@ impl State {
         let is_timed = match usage.source {
             // The minimum that is paid for a shorter time is no measurement.
             Source::Manual if self.applies(BookingRule::PaysEnteredTime, lot.id) => {
-                usage.setup_s + usage.run_s <= measured_s.max(finished_at - started_at)
+                let worked_s = match self.has(Feature::WorkedTime) {
+                    true => self.worked_s(lot, k, Cutoff::finish(finished_at, pieces, true)),
+                    false => finished_at - started_at,
+                };
+                usage.setup_s + usage.run_s <= measured_s.max(worked_s)
             }
             Source::Measured | Source::Manual | Source::Corrected => true,
             Source::Planned | Source::Interrupted => false,

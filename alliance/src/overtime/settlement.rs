@@ -20,11 +20,20 @@ fn uses(lot: &Booking, call: &Call) -> bool {
     })
 }
 
-/// Whether a call's operation has started on its machine before the call's end.
+/// Whether a call's operation is paused during all of it.
+fn is_paused_over(lot: &Booking, call: &Call) -> bool {
+    let mut pauses = lot.steps.get(call.operation as usize).into_iter().flat_map(|step| &step.pauses);
+    pauses.any(|pause| {
+        pause.since <= call.window.start + STAYS_S && pause.resumed_at.is_none_or(|at| at >= call.window.end)
+    })
+}
+
+/// Whether a call's operation has started on its machine before the call's end, and has not paused for it.
 fn has_begun(lot: &Booking, call: &Call) -> bool {
     let step = lot.steps.get(call.operation as usize);
     let here = step.filter(|step| step.place.as_ref().is_some_and(|place| place.machine == call.machine));
     here.and_then(|step| step.started_at()).is_some_and(|at| at < call.window.end)
+        && !is_paused_over(lot, call)
 }
 
 impl State {
@@ -158,6 +167,11 @@ impl State {
         let payer = if is_used && !was_used && !call.is_rescue { Payer::Buyer } else { call.payer.clone() };
         if !is_missed && !is_late {
             return payer;
+        }
+        if let Some(seller) =
+            seller.clone().filter(|_| is_missed && lot.is_open() && is_paused_over(lot, call))
+        {
+            return seller;
         }
         match self.ask_who_delayed(rest.as_deref().unwrap_or(lot), Some(&call.machine)) {
             culprit if is_missed && Some(&culprit) == seller.as_ref() => culprit,

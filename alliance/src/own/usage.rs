@@ -3,7 +3,8 @@
 //! Reports and imports can still change the last two days, so those are read from the plan. Older time is stored in the
 //! machine's tallies, before the plan forgets it.
 
-use super::plan::{Stage, Task};
+use super::book::Book;
+use super::plan::{Plan, Stage, Task};
 use super::rules::PAST_S;
 use crate::base::features::Feature;
 use crate::base::id::MachineId;
@@ -23,6 +24,23 @@ impl State {
 
         for machine in due {
             self.count_own_time(&machine, until);
+        }
+    }
+
+    /// Stores the time of the runs that a new plan of their member no longer has.
+    pub(super) fn count_interrupted_runs(&mut self, book: &Book, plan: &Plan) {
+        let is_kept = |machine: &MachineId, run: &Task| {
+            let place = (book.machine_index(machine), run.start);
+            plan.tasks.iter().any(|task| has_started(task) && (task.machine, task.start) == place)
+        };
+
+        for id in book.machines.iter().map(|machine| &machine.id) {
+            let Some(station) = self.stations().get(id) else { continue };
+            let running = self.own_tasks_on(station).find(|task| task.stage == Stage::Running);
+
+            if running.is_some_and(|run| !is_kept(id, run)) {
+                self.count_own_time(id, self.now);
+            }
         }
     }
 
@@ -46,10 +64,11 @@ impl State {
             return None;
         }
 
-        let started =
-            self.own_tasks_on(station).filter(|task| matches!(task.stage, Stage::Running | Stage::Done));
+        let started = self.own_tasks_on(station).filter(|task| has_started(task));
         let idle = working.without(started.filter_map(Task::window));
-        Some(OwnTime { period, worked: working.without(idle.iter().copied()), working })
+        let for_pool = self.pool_time(machine, None);
+        let worked = working.without(idle.iter().copied()).without(for_pool.iter().copied());
+        Some(OwnTime { period, worked, working })
     }
 
     /// A machine's working time, with the last week; None if its plant plans no own work.
@@ -69,11 +88,23 @@ impl State {
         plan.into_iter().flat_map(|plan| &plan.tasks).filter(move |task| task.machine == machine)
     }
 
-    /// The last reported finish of own work on a machine.
-    pub(crate) fn last_own_finish(&self, station: &Station) -> Option<i64> {
-        let finished =
-            self.own_tasks_on(station).filter(|task| task.stage == Stage::Done && !task.is_assumed);
+    /// The times of the own steps that were reported on a machine. The finish of a running one may have been forgotten, so it
+    /// has no more than its stated time.
+    pub(crate) fn reported_own_work(&self, station: &Station) -> Vec<Window> {
+        let Some(shifts) = self.own_shifts(station) else { return Vec::new() };
+        let reported = self.own_tasks_on(station).filter(|task| task.is_reported && !task.is_assumed);
 
-        finished.filter_map(Task::window).map(|window| window.end).max()
+        let time_of = |task: &Task| match task.stage {
+            Stage::Running => {
+                Some(Window::new(task.start, shifts.go_on(task.start, task.work_s()).min(self.now)))
+            }
+            Stage::Done => task.window(),
+            Stage::Waiting | Stage::Bought => None,
+        };
+        reported.filter_map(time_of).collect()
     }
+}
+
+fn has_started(task: &Task) -> bool {
+    matches!(task.stage, Stage::Running | Stage::Done)
 }

@@ -15,5 +15,6 @@ mod rests;
 pub(crate) mod scrap;
 pub(crate) mod tables;
 pub mod totals;
+mod unreported_resumptions;
 pub mod usage;
 pub(crate) mod worked;

@@ -8,7 +8,7 @@ use super::worked::Cutoff;
 use crate::base::features::Feature;
 use crate::base::id::{BookingId, MachineId};
 use crate::base::refusal::{Reason, Refusal};
-use crate::base::window::{STAYS_S, TICK_S, ceil_tick, floor_tick};
+use crate::base::window::{STAYS_S, Window, ceil_tick, floor_tick};
 use crate::orders::booking::{Booking, Place, Progress};
 use crate::orders::order::AHEAD_MAX_S;
 use crate::orders::pause::Pause;
@@ -33,15 +33,18 @@ impl State {
         step.is_some_and(|step| step.pause().is_some())
     }
 
-    /// Whether a start would resume an operation. One that other work overtook before format 21 has no pause on record.
-    pub(super) fn can_resume(&self, id: &BookingId, operation: u32) -> bool {
-        let is_started =
-            self.bookings().get(id).is_some_and(|lot| lot.in_work().any(|(_, k)| k == operation));
+    /// Whether a start at a time would resume an operation. One that other work overtook before format 21 has no pause on record.
+    pub(super) fn can_resume(&self, id: &BookingId, operation: u32, at: i64) -> bool {
+        let started = self.bookings().get(id).filter(|lot| lot.in_work().any(|(_, k)| k == operation));
+        let Some(lot) = started else { return false };
+        let paused_at = lot.steps[operation as usize].pause().map_or(0, |pause| pause.since);
 
-        is_started && self.last_in_hand(id, operation).is_none() && self.has(Feature::JobPauses)
+        !is_outdated(lot, at, paused_at)
+            && self.last_in_hand(id, operation).is_none()
+            && self.has(Feature::JobPauses)
     }
 
-    /// Applies a reported pause. For an operation that is paused already, it corrects the count and the expected resumption.
+    /// Applies a reported pause. For an operation that is paused already, it corrects the count and the times.
     pub(super) fn record_pause(
         &mut self,
         id: &BookingId,
@@ -50,9 +53,15 @@ impl State {
         cause: &Cause,
     ) -> Result<(), Refusal> {
         let (lot, place) = self.in_work(&cause.machine, id, operation)?;
-        if !self.is_paused(id, operation) {
-            let run_started_at = lot.steps[operation as usize].run_started_at().unwrap_or(0);
-            let at = self.plausible(report.at, run_started_at);
+        let run_started_at = lot.steps[operation as usize].run_started_at().unwrap_or(0);
+        if is_outdated(&lot, report.at, run_started_at) {
+            return Ok(());
+        }
+
+        let at = self.plausible(report.at, run_started_at);
+        if self.is_paused(id, operation) {
+            self.backdate_pause(id, operation, at);
+        } else {
             self.take_off(id, operation, at, self.planned_rest_s(id, operation, at));
         }
 
@@ -78,6 +87,45 @@ impl State {
         Ok(())
     }
 
+    /// Lets an operation's pause begin at a time, if that is earlier.
+    fn backdate_pause(&mut self, id: &BookingId, operation: u32, at: i64) -> Option<()> {
+        let mut lot = Booking::clone(self.bookings().get(id)?);
+        let step = &mut lot.steps[operation as usize];
+        let machine = step.place.as_ref()?.machine.clone();
+        let pause = step.pause_mut().filter(|pause| at < pause.since)?;
+
+        let lent = self.open_account(&machine).lent.clone();
+        pause.left_s += Window::new(at, pause.since).parts_in(&lent).map(|it| it.length()).sum::<i64>();
+        pause.since = at;
+
+        self.put_booking(lot);
+        self.put_down(&machine, (*id, operation), at);
+        Some(())
+    }
+
+    /// Takes back an operation's last pause, or the resumption that has ended it.
+    pub(crate) fn withdraw_pause_or_resumption(
+        &mut self,
+        id: &BookingId,
+        operation: u32,
+        cause: &Cause,
+    ) -> Result<(), Refusal> {
+        let mut pauses = self.booking(id)?.steps[operation as usize].pauses.clone();
+        let Some(last) = pauses.pop() else { return Ok(()) };
+
+        if let Some(resumed_at) = last.resumed_at {
+            self.take_off(id, operation, resumed_at, last.left_s);
+            pauses.push(Pause { resumed_at: None, setup_s: 0, ..last });
+        } else {
+            self.resume(id, operation, last.since, cause)?;
+        }
+
+        let mut lot = Booking::clone(self.booking(id)?);
+        lot.steps[operation as usize].pauses = pauses;
+        self.put_booking(lot);
+        Ok(())
+    }
+
     /// Pauses the pool work that ran on a machine when other work started there.
     pub(crate) fn pause_running_work(&mut self, machine: &MachineId, at: i64) {
         let Some(station) = self.stations().get(machine) else { return };
@@ -99,9 +147,9 @@ impl State {
         let station = self.stations().get(&place.machine)?;
 
         let others = station.line.iter().filter(|work| work.phase.has_begun() && !work.is_of(id, operation));
+        let pool_starts = others.map(|work| work.start).filter(|start| *start > place.start);
         let own_start = self.ask_own_step_running(station.id()).map(|(.., start)| start);
-        let starts = others.map(|work| work.start).chain(own_start);
-        let next_start = starts.filter(|start| *start > place.start).min()?;
+        let next_start = pool_starts.chain(own_start.filter(|at| Some(*at) > step.run_started_at())).min()?;
 
         self.has(Feature::JobPauses).then(|| self.pause_for_other_work(id, operation, next_start))
     }
@@ -230,89 +278,6 @@ impl State {
             + wanted.setup_s.min(self.worked_so_far_s(lot, k))
     }
 
-    /// Applies a progress report on a paused operation. One that shows new work resumes it, if its machine is free.
-    pub(super) fn record_progress_in_pause(
-        &mut self,
-        id: &BookingId,
-        operation: u32,
-        report: PauseReport,
-        names_end: bool,
-        cause: &Cause,
-    ) -> Result<(), Refusal> {
-        let (lot, place) = self.in_work(&cause.machine, id, operation)?;
-        let step = &lot.steps[operation as usize];
-        let Some(pause) = step.pause().copied() else { return Ok(()) };
-
-        let is_later = self.plausible(report.at, 0) > pause.since + TICK_S;
-        let has_worked = is_later && (names_end || report.pieces_good > step.pieces_so_far());
-        match self.unreported_resumption(&lot, operation, report.pieces_good.into(), report.at) {
-            Some(at) if has_worked && place.machine == cause.machine => self.resume(id, operation, at, cause),
-            _ if report.pieces_good == 0 => Ok(()),
-            _ => {
-                let correction = PauseReport { expected_until: pause.expected_until, ..report };
-                self.record_pause(id, operation, correction, cause)
-            }
-        }
-    }
-
-    /// Ends the pause of an operation that is reported to be finished with `pieces`, or with all if that is 0.
-    pub(super) fn end_pause_by_finish(
-        &mut self,
-        id: &BookingId,
-        operation: u32,
-        pieces: i64,
-        at: i64,
-        cause: &Cause,
-    ) -> Result<(), Refusal> {
-        let (lot, place) = self.in_work(&cause.machine, id, operation)?;
-        let pieces = if pieces > 0 { pieces } else { lot.pieces_for(operation) };
-
-        if let Some(resumed_at) =
-            self.unreported_resumption(&lot, operation, pieces, at).filter(|it| *it < at)
-        {
-            return self.resume(
-                id,
-                operation,
-                resumed_at,
-                &Cause { machine: place.machine, ..cause.clone() },
-            );
-        }
-
-        self.lift_rest(&place.machine, id, operation);
-        let mut lot = Booking::clone(self.booking(id)?);
-        let step = &mut lot.steps[operation as usize];
-        step.pauses.retain(|pause| pause.since < at);
-        if let Some(pause) = step.pause_mut() {
-            pause.resumed_at = Some(at);
-        }
-        self.put_booking(lot);
-        Ok(())
-    }
-
-    /// When a paused operation must have resumed to have `pieces` by a time: as late as their stated time allows, and after
-    /// the machine's other work. None while that work is running.
-    fn unreported_resumption(&self, lot: &Booking, operation: u32, pieces: i64, at: i64) -> Option<i64> {
-        let k = operation as usize;
-        let pause = lot.steps[k].pause()?;
-        let station = self.stations().get(&lot.steps[k].place.as_ref()?.machine)?;
-        let at = self.plausible(at, 0);
-        let free_since = self.machine_free_since(station)?.max(pause.since);
-
-        let needed_s = (self.stated_s(lot, k, pieces) - self.worked_so_far_s(lot, k)).min(pause.left_s);
-        let work_s = if needed_s > 0 { needed_s + self.second_setup_s(station, lot, k, at) } else { 0 };
-        Some(station.open.go_back(at, work_s).max(free_since).min(at))
-    }
-
-    /// When the last reported work on a machine ended; None while some is running.
-    fn machine_free_since(&self, station: &Station) -> Option<i64> {
-        let is_busy = station.line.iter().any(|work| work.phase == Phase::Running)
-            || self.ask_own_step_running(station.id()).is_some();
-        let stretches = self.accounts().get(station.id()).into_iter().flat_map(|account| account.stretches());
-        let pool_end = stretches.filter(|(stretch, _)| stretch.in_hand.is_some()).map(|(_, end)| end).max();
-
-        (!is_busy).then(|| pool_end.max(self.ask_last_own_finish(station)).unwrap_or(0))
-    }
-
     /// Changes the rest of a paused operation whose agreed times have changed by so much.
     pub(crate) fn prolong_paused_work(&mut self, id: &BookingId, operation: u32, added_s: i64) -> Option<()> {
         let mut lot = Booking::clone(self.bookings().get(id)?);
@@ -322,4 +287,9 @@ impl State {
         self.put_booking(lot);
         Some(())
     }
+}
+
+/// Whether a report dates from before a later one that has been applied. An agent that was offline sends such reports.
+fn is_outdated(lot: &Booking, at: i64, last_change: i64) -> bool {
+    (lot.created_at..last_change).contains(&at)
 }

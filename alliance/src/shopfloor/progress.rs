@@ -112,7 +112,7 @@ impl State {
             Happening::Operated { session, nonce, outcome, taken_back } => {
                 self.operated(plant, session, *nonce, outcome, *taken_back)
             }
-            Happening::Started { booking, operation } if self.can_resume(booking, *operation) => {
+            Happening::Started { booking, operation } if self.can_resume(booking, *operation, at) => {
                 let cause = cause(DisturbanceKind::Overrun, DisturbanceCause::JobPaused.message());
                 self.resume(booking, *operation, at, &cause)
             }

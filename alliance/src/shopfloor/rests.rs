@@ -30,7 +30,9 @@ impl State {
         let machines: BTreeSet<MachineId> = paused.map(|(machine, ..)| machine.clone()).collect();
 
         for machine in machines {
-            self.plan_rests_on(&machine);
+            let before = self.clone();
+            let Some(station) = before.stations().get(&machine) else { continue };
+            self.plan_rests_on(&cause_on(station, &before));
         }
     }
 
@@ -48,7 +50,11 @@ impl State {
         self.silences().get(&station.machine.plant).is_none()
     }
 
-    fn plan_rests_on(&mut self, machine: &MachineId) -> Option<()> {
+    /// Plans the rests on the machine of a cause.
+    pub(crate) fn plan_rests_on(&mut self, cause: &Cause) -> Option<()> {
+        let machine = &cause.machine;
+        self.paused_work().find(|(on, ..)| on == machine)?;
+
         let before = self.clone();
         let station = before.stations().get(machine)?;
         let here = before.paused_work().filter(|(on, ..)| on == machine);
@@ -72,8 +78,7 @@ impl State {
             }
         }
 
-        (!moved.is_empty())
-            .then(|| self.resolve_conflicts([machine.clone()].into(), moved, &cause_on(station, &before)))
+        (!moved.is_empty()).then(|| self.resolve_conflicts([machine.clone()].into(), moved, cause))
     }
 
     /// The place of a rest on a machine that is `free` from then on; None if no work is left.

@@ -95,7 +95,10 @@ impl UsageTracker {
             return self.lately.clone();
         }
         let next = Stretch { since: self.until, state, in_hand: self.in_hand };
-        let is_late = |(_, end): &(Stretch, i64)| *end <= until - LATE_MAX_S;
+        // Own work is counted later, around the pool work that is remembered then.
+        let awaits_own_time = self.own_until > until - 2 * LATE_MAX_S;
+        let from = (until - LATE_MAX_S).min(if awaits_own_time { self.own_until } else { until });
+        let is_late = |(_, end): &(Stretch, i64)| *end <= from;
         let known = self.stretches().skip_while(is_late).map(|(stretch, _)| stretch);
         remembered(known.chain([next]).collect())
     }

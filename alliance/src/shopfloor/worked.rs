@@ -7,7 +7,6 @@
 //! - The other hours count if the machinist may have stayed on, and else only as far as the pieces needed them.
 
 use super::usage::joined;
-use crate::base::id::BookingId;
 use crate::base::window::Window;
 use crate::orders::booking::Booking;
 use crate::orders::pause::Run;
@@ -23,8 +22,10 @@ const STAYS_ON_S: i64 = 4 * 3600;
 #[derive(Clone, Copy)]
 pub(crate) struct Cutoff {
     at: i64,
-    /// The pieces with which the operation finishes then.
-    finished_pieces: Option<i64>,
+    /// The pieces that are made by then, if the operation's count does not say.
+    pieces: Option<i64>,
+    /// The plant reports the finish, so somebody is at the machine.
+    is_reported: bool,
     /// A person often reports because the agent is away, and its last state is then stale.
     is_by_hand: bool,
 }
@@ -32,11 +33,15 @@ pub(crate) struct Cutoff {
 impl Cutoff {
     /// A time at which the operation is not finished.
     pub(crate) fn count(at: i64) -> Cutoff {
-        Cutoff { at, finished_pieces: None, is_by_hand: false }
+        Cutoff { at, pieces: None, is_reported: false, is_by_hand: false }
     }
 
     pub(crate) fn finish(at: i64, pieces: i64, is_by_hand: bool) -> Cutoff {
-        Cutoff { at, finished_pieces: Some(pieces), is_by_hand }
+        Cutoff { at, pieces: Some(pieces), is_reported: true, is_by_hand }
+    }
+
+    pub(crate) fn cancellation(at: i64, pieces: i64) -> Cutoff {
+        Cutoff { pieces: Some(pieces), ..Cutoff::count(at) }
     }
 }
 
@@ -93,12 +98,16 @@ impl State {
             return 0;
         };
         let outages = self.ask_outages(lot.id, k as u32);
-        let machine = self.machine_time(station, (lot.id, k as u32), outages.windows, cutoff);
+        let runs = step.runs(cutoff.at);
+        let mut lost = outages.windows;
+        lost.extend(self.pool_time(station.id(), Some((lot.id, k as u32))));
+        lost.extend(self.own_work_during(station, &runs));
+        let machine = self.machine_time(station, lost, cutoff);
 
         let mut worked_s = -outages.earlier_s;
         let mut doubtful = Vec::new();
-        for run in step.runs(cutoff.at) {
-            let ends_by_report = run.ends_in_pause || cutoff.finished_pieces.is_some();
+        for run in runs {
+            let ends_by_report = run.ends_in_pause || cutoff.is_reported;
             let time = self.run_time(station, &machine, &run, ends_by_report);
             let most_s = time.staffed_s + time.doubtful.iter().map(|it| it.seconds).sum::<i64>();
 
@@ -106,7 +115,7 @@ impl State {
             doubtful.extend(time.doubtful);
         }
 
-        let pieces = cutoff.finished_pieces.unwrap_or(step.pieces_so_far().into());
+        let pieces = cutoff.pieces.unwrap_or(step.pieces_so_far().into());
         let stated_s = if pieces > 0 { self.stated_s(lot, k, pieces) } else { 0 };
         for Doubtful { seconds, tolerance_s } in doubtful {
             let needed_s = (stated_s - worked_s).max(0);
@@ -130,13 +139,17 @@ impl State {
         })
     }
 
-    fn machine_time(
-        &self,
-        station: &Station,
-        operation: (BookingId, u32),
-        mut lost: Vec<Window>,
-        cutoff: Cutoff,
-    ) -> MachineTime {
+    /// The own work that began during some runs, which late reports can leave without a pause.
+    fn own_work_during(&self, station: &Station, runs: &[Run]) -> Vec<Window> {
+        let within_a_run = |own: Window| {
+            let run = runs.iter().find(|run| run.window.start < own.start && own.start < run.window.end)?;
+            Some(Window::new(own.start, own.end.min(run.window.end)))
+        };
+
+        self.ask_reported_own_work(station).into_iter().filter_map(within_a_run).collect()
+    }
+
+    fn machine_time(&self, station: &Station, mut lost: Vec<Window>, cutoff: Cutoff) -> MachineTime {
         use MachineState::{Blocked, Maintenance, Off, Producing, Setup};
         let account = self.open_account(station.id());
         let trusts_states = !cutoff.is_by_hand && self.agents().get(&station.machine.plant).is_some();
@@ -145,7 +158,6 @@ impl State {
         for (stretch, end) in account.stretches() {
             let window = Window::new(stretch.since, end);
             match stretch.state {
-                _ if stretch.in_hand.is_some_and(|other| other != operation) => lost.push(window),
                 Setup | Producing if trusts_states => staffed.push(window),
                 Blocked | Maintenance | Off if trusts_states => lost.push(window),
                 _ => {}

@@ -120,9 +120,7 @@ fn whoever_has_work_in_hand_operates_it_until_it_is_over() {
     alliance.happens("m1", started(&next.id, 0));
     assert!(why_closed(&alliance, session_of_first).contains("is paused"));
     let Reply::Remote(session_of_next, _) = alliance.ok(buyer("bi"), open_next.clone()) else { panic!() };
-    assert!(
-        open(&mut alliance, first).unwrap_err().message.english().contains("other work is in progress on m1")
-    );
+    assert!(open(&mut alliance, first).unwrap_err().message.english().contains("is paused"));
     assert!(session(&alliance, session_of_next).is_open());
     // Its own buyer may always open another.
     alliance.ok(buyer("bi"), open_next);

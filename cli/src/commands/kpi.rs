@@ -174,7 +174,7 @@ fn particulars(i: &Indicators, output: &mut Output) -> Result<(), Failure> {
         )
     };
     let made = i.pieces_good + i.pieces_scrapped;
-    output.particulars(&[
+    let mut rows = vec![
         ("allocation", of("busy", i.busy_s, "lent", i.planned_busy_s)),
         ("utilisation", of("producing", i.production_s, "busy", i.busy_s)),
         ("availability", of("producing", i.production_s, "lent", i.planned_busy_s)),
@@ -190,10 +190,15 @@ fn particulars(i: &Indicators, output: &mut Output) -> Result<(), Failure> {
                 display::duration(i.busy_besides_s)
             ),
         ),
-        ("own work", format!("{:>7}  on own orders; not part of any ratio", display::duration(i.own_s))),
-        ("energy", energy(i)),
-        ("emissions", display::carbon(i.carbon_g)),
-    ])?;
+    ];
+    if i.own_s > 0 {
+        rows.push((
+            "own work",
+            format!("{:>7}  on own orders; not part of any ratio", display::duration(i.own_s)),
+        ));
+    }
+    rows.extend([("energy", energy(i)), ("emissions", display::carbon(i.carbon_g))]);
+    output.particulars(&rows)?;
     output.line("")?;
     let mut sheet = Sheet::new(&["STATE", ">TIME", ">SHARE", ">LENT", ">BUSY"]);
     let all: i64 = i.states.iter().map(|state| state.seconds).sum();

@@ -149,8 +149,8 @@ function workSteps(t: Translate): Steps {
     [Action.WITHDRAW_REPORT]: {
       label: t('Withdraw last report', '撤回报工'),
       hint: t(
-        'This takes back the job’s last start or finish, with its charge. You can then report again.',
-        '撤回本任务最近一次开工或完工记录，并冲销相应费用，之后可重新报工。',
+        'This takes back the job’s last start, pause, resumption or finish, with its charge. You can then report again.',
+        '撤回本任务最近一次开工、暂停、继续加工或完工记录，并冲销相应费用，之后可重新报工。',
       ),
       text: 'note',
       isDangerous: true,

@@ -156,7 +156,7 @@ impl State {
         let station = self.stations().get(&place.machine)?;
         self.work(id, k).filter(|work| {
             let is_unbroken = work.down_since == 0 && work.down_s == 0 && work.outages.is_empty();
-            is_unbroken && step.pauses.is_empty() && self.fixed_work_fen(lot, k as usize, work).is_none()
+            is_unbroken && step.pause().is_none() && self.fixed_work_fen(lot, k as usize, work).is_none()
         })?;
         let worked_s = |until: i64| {
             let all_s = match self.has(Feature::WorkedTime) {
@@ -182,10 +182,10 @@ impl State {
         };
         let as_planned =
             Occupation::of((id, k), operation, lot.order.quantity, &station.machine, place.start);
-        let overrun_s = needed_s
-            - worked_s(
-                self.expected_end(station, &Occupation { changeover_s: place.changeover_s, ..as_planned }),
-            );
+        let planned_end =
+            self.expected_end(station, &Occupation { changeover_s: place.changeover_s, ..as_planned });
+        // After a pause, the place is only that of the last run.
+        let overrun_s = needed_s - if step.pauses.is_empty() { worked_s(planned_end) } else { planned_s };
         if !is_early || overrun_s < share(planned_s, OVERRUN_MIN_BP, WHOLE_BP).max(STAYS_S) {
             return None;
         }

@@ -51,6 +51,7 @@ impl State {
 
     fn start_slot(&mut self, lot: &Booking, machine: &MachineId, at: i64) {
         self.watch_slot(lot, at);
+        self.pause_running_work(machine, at);
         let (before, id, mut lot) = (self.clone(), lot.id, lot.clone());
         lot.steps[0].progress = Progress::Running { started_at: at, pieces_good: 0 };
         // An early handover must not end the session of whoever has the machine until then.

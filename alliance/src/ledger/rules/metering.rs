@@ -9,6 +9,7 @@ use crate::capacity::registry::Role;
 use crate::command::{Caller, Event, Happening};
 use crate::ledger::*;
 use crate::orders::booking::{Booking, Place, Progress};
+use crate::orders::pause::Run;
 use crate::orders::price;
 use crate::schedule::line::MachineState;
 use crate::schedule::slots::handover;
@@ -34,6 +35,11 @@ struct Observed {
 
 fn overlap_s(a: Window, b: Window) -> i64 {
     (a.end.min(b.end) - a.start.max(b.start)).max(0)
+}
+
+/// The seconds of a period in which an operation was not paused.
+fn runs_s(runs: &[Run], period: Window) -> i64 {
+    runs.iter().map(|run| overlap_s(run.window, period)).sum()
 }
 
 fn was_started(before: &State, id: BookingId, operation: u32) -> bool {
@@ -98,17 +104,17 @@ impl State {
     pub(crate) fn meter_outage(&mut self, event: &Event) {
         let running: Vec<_> = self.running_on(&event.machine).map(|(id, k)| (*id, *k)).collect();
         for (id, k) in running {
-            let Some(started_at) =
-                self.bookings().get(&id).and_then(|lot| lot.steps[k as usize].started_at())
-            else {
-                continue;
-            };
+            let Some(step) = self.bookings().get(&id).map(|lot| &lot.steps[k as usize]) else { continue };
+            let Some(started_at) = step.started_at() else { continue };
             let at = event.at.min(self.now).max(started_at);
+            let runs = step.runs(at);
             let known = self.bookings().get(&id).zip(self.work(id, k));
             let down_s = known.map_or(0, |(lot, work)| self.outage_s(lot, k as usize, work, at));
             let keeps_windows = !self.is_slot(&id) && self.has(Feature::WorkedTime);
             self.edit_work(id, k, |work| match event.what {
-                Happening::Gap { seconds } => work.has_gap |= seconds.min(at - started_at) > TICK_S,
+                Happening::Gap { seconds } => {
+                    work.has_gap |= runs_s(&runs, Window::new(at.saturating_sub(seconds), at)) > TICK_S
+                }
                 Happening::Down { .. } if work.down_since == 0 => work.down_since = at,
                 Happening::Up
                     if work.down_since != 0 && keeps_windows && work.outages.len() < OUTAGES_MAX =>
@@ -156,7 +162,9 @@ impl State {
         source: Source,
         made: i64,
     ) -> Option<Usage> {
-        let Progress::Finished { started_at, finished_at, measured_s, .. } = lot.steps[k].progress else {
+        let Progress::Finished { started_at, finished_at, measured_s, pieces_good, .. } =
+            lot.steps[k].progress
+        else {
             return None;
         };
         let (place, wanted, pieces) =
@@ -167,7 +175,13 @@ impl State {
         let (span, planned_setup_s) =
             (Window::new(started_at, finished_at), wanted.setup_s + place.changeover_s);
         let seen = self.observed(&place.machine, lot, k, span, source);
-        let reported_s = if source == Source::Manual && measured_s == 0 { span.length() } else { measured_s };
+        let is_timed_by_reports = match source {
+            Source::Manual => measured_s == 0,
+            // An agent may have missed the runs before a pause.
+            Source::Measured => measured_s > 0 && !lot.steps[k].pauses.is_empty(),
+            _ => false,
+        };
+        let reported_s = if is_timed_by_reports { span.length() } else { measured_s };
         let pays_entered_time =
             source == Source::Manual && self.applies(BookingRule::PaysEnteredTime, lot.id);
         let lacks_evidence = match source {
@@ -189,8 +203,11 @@ impl State {
         }
         let lost_s = if self.has(Feature::WorkedTime) {
             let counted = if made > 0 { made } else { pieces };
-            span.length()
-                - self.worked_s(lot, k, Cutoff::finish(finished_at, counted, source == Source::Manual))
+            let cutoff = match source {
+                Source::Interrupted => Cutoff::cancellation(finished_at, pieces_good.into()),
+                _ => Cutoff::finish(finished_at, counted, source == Source::Manual),
+            };
+            span.length() - self.worked_s(lot, k, cutoff)
         } else {
             let seen_down_s = if source == Source::Manual { 0 } else { seen.down_s };
             seen_down_s.max(work.down_s + self.outage_s(lot, k, work, finished_at)) + seen.away_s
@@ -200,7 +217,7 @@ impl State {
         let least_s = if pays_entered_time { self.measurable_s(lot, k, made) } else { 0 };
         let worked_s = worked_s.max(least_s);
 
-        // The states of a paused operation's machine also show other setups.
+        // The states of a paused operation's machine also show its repeated setups.
         let is_setup_seen = seen.setup_s > 0 && lot.steps[k].pauses.is_empty();
         let setup_s = worked_s.min(if is_setup_seen { seen.setup_s } else { planned_setup_s });
         let run_s = share(worked_s - setup_s, pieces, made.max(pieces));
@@ -222,10 +239,12 @@ impl State {
             lot.order.route[k].splittable && span.start <= closed.start && closed.end <= span.end
         };
         let pauses: Vec<Window> = closed.filter(is_pause).collect();
-        for (stretch, end) in
-            account.stretches().filter(|(stretch, end)| span.overlaps(&Window::new(stretch.since, *end)))
-        {
-            let time = Window::new(stretch.since.max(span.start), end.min(span.end));
+        let runs: Vec<Window> = lot.steps[k].runs(span.end).iter().map(|run| run.window).collect();
+        let during_runs = account.stretches().flat_map(|(stretch, end)| {
+            Window::new(stretch.since, end).parts_in(&runs).map(move |time| (stretch, time))
+        });
+
+        for (stretch, time) in during_runs {
             let is_working = matches!(stretch.state, MachineState::Setup | MachineState::Producing);
             let away_s = match stretch.in_hand {
                 Some(other) if other != (lot.id, k as u32) => time.length(),

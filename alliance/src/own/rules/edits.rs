@@ -170,6 +170,7 @@ impl State {
             self.tell_member(&book, &mut plan, 0);
         }
 
+        self.count_interrupted_runs(&book, &plan);
         (self.plan_revision, self.changes.plan) = (self.revision, true);
         self.changes.machines.extend(book.machines.iter().map(|machine| machine.id.clone()));
         self.own.put_book(Arc::new(book));

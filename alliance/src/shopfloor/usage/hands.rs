@@ -3,6 +3,7 @@
 use super::{Counted, Operation, Stretch, UsageTracker, remembered};
 use crate::base::features::Feature;
 use crate::base::id::MachineId;
+use crate::base::window::Window;
 use crate::orders::booking::Step;
 use crate::shopfloor::totals::{Grain, Spent};
 use crate::state::State;
@@ -17,6 +18,16 @@ impl UsageTracker {
 }
 
 impl State {
+    /// When a machine recently had pool work in hand, without that of one operation.
+    pub(crate) fn pool_time(&self, machine: &MachineId, except: Option<Operation>) -> Vec<Window> {
+        let account = self.open_account(machine);
+        let counted = account.stretches().map(|(it, end)| (it.in_hand, Window::new(it.since, end)));
+        let latest = (account.in_hand, Window::new(account.until, self.now));
+
+        let busy = counted.chain([latest]).filter(|(in_hand, _)| in_hand.is_some() && *in_hand != except);
+        busy.map(|(_, window)| window).filter(|window| window.length() > 0).collect()
+    }
+
     /// Work is in hand on a machine since `at`. What was before it and is not told to have ended has by then; the rest stands.
     /// Format 14 took the place of whatever was in hand.
     pub(crate) fn put_in_hand(&mut self, machine: &MachineId, begun: Operation, at: i64) {

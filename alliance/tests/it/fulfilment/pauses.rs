@@ -5,7 +5,7 @@ use millpool_alliance::calendar::Calendar;
 use millpool_alliance::disturbance::DisturbanceCause;
 use millpool_alliance::line::Phase;
 use millpool_alliance::offer::Shift;
-use millpool_alliance::own::{OwnChange, OwnOrder, OwnStep, PlantSettings, Stage};
+use millpool_alliance::own::{Interruption, OwnChange, OwnOrder, OwnStep, PlantSettings, Stage};
 use millpool_alliance::planning::Planning;
 use millpool_alliance::registry::MachineClass;
 use millpool_alliance::totals::Grain;
@@ -74,6 +74,16 @@ fn tell(shop: &mut Shop, at: i64, what: Happening) {
     shop.report_dated("b", what, (0, 0), true).unwrap();
 }
 
+/// Sends an event of plant b's agent.
+fn from_agent(shop: &mut Shop, seq: u64, at: i64, what: Happening) {
+    let (plant, outbox) = (PlantId::trusted("b"), String::from("box"));
+    let attach = Command::AttachAgent { plant: plant.clone(), agent: "agent".into(), outbox: outbox.clone() };
+    shop.run("op", attach).unwrap();
+
+    let events = vec![Event { seq, at, machine: machine_id("b"), what }];
+    shop.run("op", Command::Report { plant, outbox, events, sources: Vec::new() }).unwrap();
+}
+
 fn times(shop: &Shop, id: BookingId) -> (i64, i64) {
     let (_, start, end) = shop.alliance.place(&id, 0).unwrap();
     (start, end)
@@ -107,6 +117,12 @@ fn add_own(shop: &mut Shop, reference: &str, hours: u32, reports_progress: bool)
 fn own_task(shop: &Shop, id: BookingId) -> millpool_alliance::own::Task {
     let own = shop.alliance.state.own_plan(&MemberId::trusted("b")).unwrap();
     own.numbered(id.own_number().unwrap()).unwrap().route[0]
+}
+
+/// The mill's own hours until Wednesday night.
+fn own_hours_s(shop: &Shop) -> i64 {
+    let days = shop.alliance.state.tallies_of(&machine_id("b"), Grain::Day, on(-1, 0), on(3, 0));
+    days.values().map(|day| day.tally.own_s).sum()
 }
 
 /// Eight bolts have run since Tuesday at 08:00.
@@ -423,10 +439,221 @@ fn own_work_stays_in_the_tallies_after_the_plan_has_forgotten_it() {
         for day in [3, 6, 20] {
             shop.until(on(day, 12));
             let days = shop.alliance.state.tallies_of(&machine_id("b"), Grain::Day, on(-1, 0), on(3, 0));
-            assert_eq!(days.values().map(|day| day.tally.own_s).sum::<i64>(), 12 * HOUR, "day {day}");
+            assert_eq!(own_hours_s(&shop), 12 * HOUR, "day {day}");
             assert!(days.values().map(|day| day.tally.unlent_s).sum::<i64>() >= 18 * HOUR);
         }
     }
+}
+
+/// Runs an own order of three hours from Tuesday at 10:00.
+fn run_own_order(shop: &mut Shop) {
+    shop.until(on(1, 10));
+    let rush = add_own(shop, "RUSH", 3, true);
+
+    tell(shop, on(1, 10), started(&rush, 0));
+    tell(shop, on(1, 13), made(rush, 0, 3, 0));
+}
+
+#[test]
+fn a_rest_is_paid_although_the_next_start_is_reported_before_its_finish() {
+    for finished_at in [0, on(2, 10)] {
+        let (mut shop, id) = running_bolts(0);
+        let next = book(&mut shop, bolts(2, 0), on(3, 8));
+        run_own_order(&mut shop);
+
+        tell(&mut shop, on(2, 10), started(&next, 0));
+        shop.until(on(2, 11));
+        shop.report_dated("b", made(id, 0, 8, 0), (0, finished_at), false).unwrap();
+        assert_eq!((paid_s(&shop, id), running(&shop)), (8 * HOUR, vec![next]));
+    }
+}
+
+#[test]
+fn a_rest_is_paid_although_the_own_finish_was_forgotten() {
+    let (mut shop, id) = running_bolts(0);
+    shop.until(on(1, 10));
+    let rush = add_own(&mut shop, "RUSH", 3, true);
+
+    tell(&mut shop, on(1, 10), started(&rush, 0));
+    tell(&mut shop, on(2, 10), made(id, 0, 8, 0));
+    assert_eq!(paid_s(&shop, id), 8 * HOUR);
+}
+
+#[test]
+fn own_work_is_not_paid_when_the_pool_start_is_reported_after_it() {
+    let mut shop = shop();
+    let id = book(&mut shop, bolts(8, 0), on(2, 8));
+    run_own_order(&mut shop);
+
+    shop.until(on(1, 16));
+    shop.report_dated("b", made(id, 0, 8, 0), (on(1, 8), 0), true).unwrap();
+    assert_eq!(paid_s(&shop, id), 5 * HOUR);
+}
+
+#[test]
+fn a_withdrawn_finish_is_paused_by_the_own_step_that_has_started() {
+    let (mut shop, id) = running_bolts(0);
+    tell(&mut shop, on(1, 10), made(id, 0, 8, 0));
+    let rush = add_own(&mut shop, "RUSH", 3, true);
+    tell(&mut shop, on(1, 11), started(&rush, 0));
+
+    shop.until(on(1, 12));
+    shop.on_job("b", Action::WithdrawReport, "b").unwrap();
+    assert_eq!(shop.alliance.booking(&id).steps[0].pause().unwrap().since, on(1, 11));
+    assert_eq!(running(&shop), []);
+}
+
+#[test]
+fn withdrawing_takes_back_one_report_at_a_time() {
+    let (mut shop, id) = running_bolts(HOUR);
+    tell(&mut shop, on(1, 12), paused(id, 3));
+    tell(&mut shop, on(1, 13), started(&id, 0));
+    shop.until(on(1, 14));
+
+    shop.on_job("b", Action::WithdrawReport, "b").unwrap();
+    assert_eq!(shop.alliance.booking(&id).steps[0].pause().unwrap().since, on(1, 12));
+
+    shop.on_job("b", Action::WithdrawReport, "b").unwrap();
+    let step = shop.alliance.booking(&id).steps[0].clone();
+    assert_eq!((running(&shop), step.pieces_so_far(), step.pauses.len()), (vec![id], 3, 0));
+
+    tell(&mut shop, on(1, 16), made(id, 0, 8, 0));
+    assert_eq!(paid_s(&shop, id), 8 * HOUR);
+}
+
+#[test]
+fn only_a_job_without_a_count_loses_its_start_after_other_work() {
+    for pieces in [0, 2] {
+        let (mut shop, id) = running_bolts(0);
+        tell(&mut shop, on(1, 10), paused(id, pieces));
+        run_own_order(&mut shop);
+
+        assert_eq!(shop.on_job("b", Action::WithdrawReport, "b").is_ok(), pieces == 0);
+        assert_eq!(shop.alliance.booking(&id).steps[0].is_planned(), pieces == 0);
+    }
+}
+
+#[test]
+fn a_stop_or_a_finish_without_new_pieces_earns_no_more_time() {
+    let (mut shop, id) = running_bolts(0);
+    tell(&mut shop, on(1, 10), paused(id, 4));
+    shop.until(on(1, 15));
+    shop.on_job("b", Action::StopJob, "b").unwrap();
+    assert_eq!(paid_s(&shop, id), 2 * HOUR);
+
+    let (mut shop, id) = running_bolts(0);
+    tell(&mut shop, on(1, 10), paused(id, 4));
+    tell(&mut shop, on(1, 15), made(id, 0, 4, 0));
+    assert_eq!(paid_s(&shop, id), 2 * HOUR);
+}
+
+#[test]
+fn a_pause_can_be_dated_before_the_start_that_implied_it() {
+    let (mut shop, id) = running_bolts(0);
+    run_own_order(&mut shop);
+
+    shop.report_dated("b", paused(id, 0), (0, on(1, 9)), true).unwrap();
+    assert_eq!(times(&shop, id), (on(1, 13), on(2, 11)));
+
+    tell(&mut shop, on(1, 13), started(&id, 0));
+    tell(&mut shop, on(1, 17), made(id, 0, 8, 0));
+    assert_eq!(paid_s(&shop, id), 5 * HOUR);
+}
+
+#[test]
+fn an_agents_outdated_start_or_pause_changes_nothing() {
+    let (mut shop, id) = running_bolts(0);
+    tell(&mut shop, on(1, 10), paused(id, 2));
+
+    shop.until(on(1, 11));
+    from_agent(&mut shop, 1, on(1, 8), started(&id, 0));
+    assert_eq!(running(&shop), []);
+
+    tell(&mut shop, on(1, 12), started(&id, 0));
+    from_agent(&mut shop, 2, on(1, 10), paused(id, 2));
+    assert_eq!(running(&shop), [id]);
+}
+
+#[test]
+fn the_runs_that_an_agent_has_missed_are_paid() {
+    let (mut shop, id) = running_bolts(0);
+    tell(&mut shop, on(1, 10), paused(id, 0));
+    tell(&mut shop, on(1, 12), started(&id, 0));
+
+    let mut finish = made(id, 0, 8, 0);
+    if let Happening::Finished { measured_s, by_hand, .. } = &mut finish {
+        (*measured_s, *by_hand) = (4 * HOUR, false);
+    }
+    shop.until(on(1, 16));
+    from_agent(&mut shop, 1, on(1, 16), finish);
+    assert_eq!(paid_s(&shop, id), 6 * HOUR);
+}
+
+#[test]
+fn a_gap_in_telemetry_counts_only_while_the_job_runs() {
+    for (gap_s, is_measured) in [(HOUR, true), (3 * HOUR, false)] {
+        let (mut shop, id) = running_bolts(0);
+        tell(&mut shop, on(1, 10), paused(id, 2));
+
+        shop.until(on(1, 12));
+        from_agent(&mut shop, 1, on(1, 12), Happening::Gap { seconds: gap_s });
+        assert_eq!(shop.alliance.state.work(id, 0).unwrap().has_gap, !is_measured);
+    }
+}
+
+#[test]
+fn withdrawing_the_time_of_a_rest_asks_first_if_that_makes_it_late() {
+    let mut shop = shop_lending([1, 2]);
+    shop.run("b", Command::CreateOffer(offer("later", "b", &[(on(8, 8), on(8, 17))]))).unwrap();
+    let id = book(&mut shop, Order { due: on(2, 17), ..bolts(8, 0) }, on(1, 8));
+    tell(&mut shop, on(1, 8), started(&id, 0));
+    tell(&mut shop, on(1, 10), paused(id, 2));
+
+    let withdrawal = Command::WithdrawOffer { offer: OfferId::trusted("days"), accept_disturbance: false };
+    assert_eq!(shop.run("b", withdrawal).unwrap_err().reason, Reason::WouldDisturb);
+}
+
+#[test]
+fn a_cancellation_at_night_does_not_charge_the_evening() {
+    let mut shop = shop();
+    let id = book(&mut shop, bolts(12, 0), on(1, 8));
+    tell(&mut shop, on(1, 8), started(&id, 0));
+
+    shop.until(on(1, 20));
+    shop.cancel("op").unwrap();
+    assert_eq!(paid_s(&shop, id), 9 * HOUR);
+}
+
+#[test]
+fn own_hours_leave_out_the_pool_job_in_between() {
+    let mut shop = shop();
+    let id = book(&mut shop, bolts(4, 0), on(2, 8));
+    let own = add_own(&mut shop, "OWN", 5, true);
+
+    tell(&mut shop, on(1, 8), started(&own, 0));
+    tell(&mut shop, on(1, 10), started(&id, 0));
+    tell(&mut shop, on(1, 14), made(id, 0, 4, 0));
+    tell(&mut shop, on(1, 17), made(own, 0, 5, 0));
+
+    for day in [2, 4, 9] {
+        shop.until(on(day, 12));
+        assert_eq!(own_hours_s(&shop), 5 * HOUR, "day {day}");
+    }
+}
+
+#[test]
+fn own_hours_stay_when_the_planner_interrupts_the_step() {
+    let mut shop = shop();
+    let own = add_own(&mut shop, "OWN", 5, true);
+    tell(&mut shop, on(1, 8), started(&own, 0));
+    shop.until(on(1, 11));
+
+    let interruption = Interruption { reference: "OWN".into(), ..Interruption::default() };
+    let change = OwnChange { interruptions: vec![interruption], ..OwnChange::default() };
+    let edit = shop.alliance.state.own_edit(&MemberId::trusted("b"), change).unwrap();
+    shop.run("b", Command::OwnEdit(edit.into())).unwrap();
+
+    assert_eq!((own_task(&shop, own).stage, own_hours_s(&shop)), (Stage::Waiting, 3 * HOUR));
 }
 
 proptest! {

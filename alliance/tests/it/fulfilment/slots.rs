@@ -230,6 +230,17 @@ fn an_overrun_delays_it_by_an_hour_at_most_and_then_the_buyer_chooses() {
     assert_eq!(shop.t().reference, "trial");
 }
 
+#[test]
+fn its_start_pauses_the_job_that_still_runs() {
+    let shop = &mut with_hourly_mill();
+    let earlier = job(shop, START - HALF - HOUR);
+    hire(shop, slot(START)).unwrap();
+
+    by_hand(shop, START - HALF - HOUR, started(&earlier, 0)).unwrap();
+    by_hand(shop, START - HALF, started(&shop.id.clone(), 0)).unwrap();
+    assert_eq!(shop.alliance.booking(&earlier).steps[0].pause().unwrap().since, START - HALF);
+}
+
 /// A slot behind a running job, which a breakdown until `expected_until` has delayed or taken.
 fn behind_a_breakdown(shop: &mut Shop, expected_until: i64) {
     let earlier = job(shop, START - 4 * HOUR);

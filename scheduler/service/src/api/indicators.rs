@@ -72,6 +72,14 @@ impl Asked {
             caller.role == Role::Member && is_coarse && names_none && members(state) >= MEMBERS_MIN;
         Ok(Self { group, grain, from, until, is_whole })
     }
+
+    /// Few members may plan own work, so the alliance's total of it would give away another member's load.
+    fn visible(&self, mut tally: UsageTotals) -> UsageTotals {
+        if self.is_whole {
+            tally.own_s = 0;
+        }
+        tally
+    }
 }
 
 /// Machines that were taken together in one stretch.
@@ -120,7 +128,7 @@ fn gather(
         }
     }
     let shown = |((group, _), t): ((&str, i64), Together)| {
-        wire::indicators(group.to_owned(), t.start, t.end, t.machines, &t.tally)
+        wire::indicators(group.to_owned(), t.start, t.end, t.machines, &asked.visible(t.tally))
     };
     Ok(all.into_iter().map(shown).collect())
 }
@@ -190,6 +198,17 @@ mod tests {
     use crate::api::operator;
 
     const DAY_S: i64 = 86_400;
+
+    #[test]
+    fn the_alliances_totals_hide_own_work_from_a_member() {
+        let state = State::default().as_of(400 * DAY_S);
+        let asked = Asked::read(&state, &operator(), &v1::GetIndicatorsRequest::default()).unwrap();
+        let mut tally = UsageTotals::default();
+        tally.own_s = 3600;
+
+        assert_eq!(asked.visible(tally.clone()).own_s, 3600);
+        assert_eq!(Asked { is_whole: true, ..asked }.visible(tally).own_s, 0);
+    }
 
     #[test]
     fn reports_that_follow_each_other_share_no_day() {

@@ -59,6 +59,7 @@ impl State {
         let outcome = self.record_mut(id);
         *outcome.lot_mut(id) = outcome.lot_mut(was.id).clone();
 
+        self.end_pause_without_work(&was.id, k, self.now);
         let machine = cause.machine.clone();
         let what = finished_by_hand(was.id, k, pieces);
         let plant = self.station(&machine)?.machine.plant.clone();

@@ -91,6 +91,19 @@ fn a_plant_bears_the_overtime_in_which_its_count_did_not_rise() {
 }
 
 #[test]
+fn a_plant_bears_the_overtime_over_which_it_pauses_the_job() {
+    let mut shop = with_overtime(TERMS);
+    shop.until(TUESDAY - 30 * MINUTE);
+    shop.report("c", started(&shop.id, 0)).unwrap();
+
+    shop.wait(10 * MINUTE);
+    let pause =
+        Happening::Paused { booking: shop.id, operation: 0, pieces_good: 3, expected_until: TUESDAY + HOUR };
+    shop.report_dated("c", pause, (0, 0), true).unwrap();
+    assert_eq!(shop.alliance.state.overtime_of(shop.id)[0].payer, Payer::Member(MemberId::trusted("c")));
+}
+
+#[test]
 fn withdrawn_overtime_leaves_the_plants_pay_although_no_work_moves() {
     let mut shop = with_overtime(TERMS);
     let expected_fen = |shop: &Shop| shop.alliance.state.expected_fen(&shop.t(), &account("c"));
