@@ -397,6 +397,13 @@ pub struct Event {
     pub what: Happening,
 }
 
+impl Event {
+    /// Whether it comes from an agent's outbox. A person's report has no number.
+    pub(crate) fn is_from_agent(&self) -> bool {
+        self.seq > 0
+    }
+}
+
 /// What happened.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Happening {

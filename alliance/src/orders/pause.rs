@@ -7,7 +7,7 @@ use crate::orders::booking::{Progress, Step};
 pub(crate) const PAUSES_MAX: usize = 64;
 
 /// A time in which started work was off its machine. Times are seconds since the Unix epoch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Pause {
     /// When it began.
     pub since: i64,
@@ -19,6 +19,10 @@ pub struct Pause {
     pub left_s: i64,
     /// The setup that was repeated after it, which the plant bears.
     pub setup_s: i64,
+    /// Other work has started on the machine during it.
+    pub is_overtaken: bool,
+    /// The count during it, if the operation's finish has ended it.
+    pub count_before_finish: Option<u32>,
 }
 
 /// The time from a start or a resumption to the next pause.

@@ -137,6 +137,20 @@ impl State {
                 self.pause_for_other_work(&id, operation, at);
             }
         }
+
+        let here = self.paused_work().filter(|(on, ..)| on == machine);
+        for (id, operation) in Vec::from_iter(here.map(|(_, id, operation)| (*id, *operation))) {
+            self.note_overtaken(&id, operation);
+        }
+    }
+
+    fn note_overtaken(&mut self, id: &BookingId, operation: u32) -> Option<()> {
+        let mut lot = Booking::clone(self.bookings().get(id)?);
+        let pause = lot.steps[operation as usize].pause_mut().filter(|pause| !pause.is_overtaken)?;
+
+        pause.is_overtaken = true;
+        self.put_booking(lot);
+        Some(())
     }
 
     /// Pauses work whose start was reported late, if other work has started on its machine since.
@@ -161,6 +175,7 @@ impl State {
             || self.is_end_only_a_guess(id, operation, at);
 
         self.take_off(id, operation, at, if may_be_finished { 0 } else { left_s });
+        self.note_overtaken(id, operation);
     }
 
     /// The work from a time until an operation's expected end.
@@ -186,7 +201,7 @@ impl State {
         let mut lot = Booking::clone(self.bookings().get(id)?);
         let step = &mut lot.steps[operation as usize];
         let since = at.max(step.run_started_at()?);
-        step.begin_pause(Pause { since, resumed_at: None, expected_until: 0, left_s, setup_s: 0 });
+        step.begin_pause(Pause { since, left_s, ..Pause::default() });
 
         let place = step.place.as_mut()?;
         place.end = place.end.min(floor_tick(since)).max(place.start);
@@ -223,18 +238,17 @@ impl State {
         }
 
         let k = operation as usize;
-        let paused_at = self.booking(id)?.steps[k].pause().map_or(0, |pause| pause.since);
-        let at = self.plausible(at, paused_at);
+        let paused = self.booking(id)?.steps[k].pause().copied().unwrap_or_default();
+        let at = self.plausible(at, paused.since);
         self.lift_rest(machine, id, operation);
         self.pause_running_work(machine, at);
 
         let mut lot = Booking::clone(self.booking(id)?);
         let station = self.station(machine)?;
-        let setup_s = self.second_setup_s(station, &lot, k, at).min(at - paused_at);
+        let setup_s = self.second_setup_s(station, &lot, k, at).min(at - paused.since);
         let work = self.resumed_work(station, &lot, k, floor_tick(at), setup_s);
         if let Some(pause) = lot.steps[k].pause_mut() {
-            pause.resumed_at = Some(at);
-            pause.setup_s = setup_s;
+            *pause = Pause { resumed_at: Some(at), setup_s, ..paused };
         }
         lot.steps[k].place = Some(Place { start: work.start, end: work.end, ..place.clone() });
         self.put_booking(lot);

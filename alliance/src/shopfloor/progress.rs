@@ -127,9 +127,10 @@ impl State {
             }
             Happening::Progress { booking, operation, pieces_good, expected_end, left } => {
                 let cause = cause(DisturbanceKind::Overrun, DisturbanceCause::Overrun.message());
-                if self.is_paused(booking, *operation) {
+                // An agent that has not heard of the pause counts other work's pieces.
+                if self.is_paused(booking, *operation) && !event.is_from_agent() {
                     let report = PauseReport { at, pieces_good: *pieces_good, expected_until: 0 };
-                    self.record_progress_in_pause(booking, *operation, report, *expected_end > 0, &cause)?;
+                    self.record_progress_in_pause(booking, *operation, report, &cause)?;
                 }
                 if self.is_paused(booking, *operation) {
                     return Ok(());

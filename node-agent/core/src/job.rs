@@ -143,6 +143,9 @@ struct Running {
     /// It ran before this agent tracked it, so its whole time is unknown.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_untracked_runs: bool,
+    /// The count in its last progress report.
+    #[serde(default)]
+    reported_pieces: u32,
     /// Time spent producing, with short pauses, and unseen.
     #[serde(alias = "producing_ms")]
     worked_ms: i64,
@@ -684,7 +687,9 @@ impl Running {
         self.run_started_ms() < at_ms || self.begun_unseen
     }
 
-    fn progress(&self, at_ms: i64, is_seen: bool) -> MachineEvent {
+    fn progress(&mut self, at_ms: i64, is_seen: bool) -> MachineEvent {
+        self.reported_pieces = self.pieces_so_far();
+
         let said_ms = self.said_end_ms.filter(|end_ms| *end_ms > at_ms);
         // Only the coordinator knows the closed hours, and it derives the end from the remaining work. A manually reported
         // machine is assumed to work throughout.

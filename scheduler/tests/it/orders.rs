@@ -142,12 +142,12 @@ async fn each_pause_rule_gives_its_own_date_or_names_the_cause() {
     let fits = with_op(shop.lot(5, 9), |op| op.pause = PauseRule::Automatic.into());
     let notes = shop.quote(fits).await.unwrap().notes;
     assert_eq!(Vec::from_iter(notes.iter().map(|note| note.code.as_str())), STANDING_NOTES);
-    for rule in [PauseRule::Unspecified, PauseRule::Never] {
-        let refusal = shop.quote(five_hours(rule)).await.unwrap_err();
-        assert_eq!(said(&refusal).reason, "NO_CAPACITY");
-        let cause = "takes 5 h 20 min and may not pause, and the longest open window is 4 h 0 min; let it pause between pieces";
-        assert!(refusal.message().contains(cause), "{refusal}");
-    }
+    assert_eq!(shop.soonest(five_hours(PauseRule::Unspecified)).await, 14 * HOUR + 24 * 60);
+
+    let refusal = shop.quote(five_hours(PauseRule::Never)).await.unwrap_err();
+    assert_eq!(said(&refusal).reason, "NO_CAPACITY");
+    let cause = "takes 5 h 20 min and may not pause, and the longest open window is 4 h 0 min; let it pause between pieces";
+    assert!(refusal.message().contains(cause), "{refusal}");
     let long_piece = shop.quote(with_op(shop.lot(1, 9), |op| op.run_s_per_piece = 18_000)).await.unwrap_err();
     assert!(long_piece.message().contains("pause=anywhere"), "{long_piece}");
     let too_much = shop.quote(shop.lot(2000, 9)).await.unwrap_err();

@@ -15,29 +15,10 @@ enum Report {
 }
 
 impl State {
-    /// An operation's last report, and its time. A pause stands once other work has had the machine.
-    fn last_report(&self, step: &Step) -> Option<(Report, i64)> {
-        let started_at = match step.progress {
-            Progress::Planned => return None,
-            Progress::Finished { finished_at, .. } => return Some((Report::Finish, finished_at)),
-            Progress::Running { started_at, .. } => started_at,
-        };
-        let Some(pause) = step.pauses.last() else { return Some((Report::Start, started_at)) };
-        let station = self.stations().get(&step.place.as_ref()?.machine)?;
-
-        // The start of the right job has paused the one that was started by mistake.
-        let may_be_mistaken = step.pauses.len() == 1 && step.pieces_so_far() == 0;
-        match pause.resumed_at {
-            Some(at) => Some((Report::Resumption, at)),
-            None if !self.has_had_work_since(station, pause.since) => Some((Report::Pause, pause.since)),
-            None => may_be_mistaken.then_some((Report::Start, started_at)),
-        }
-    }
-
     /// The operation whose last report a plant can withdraw: a recent one on which nothing has been built.
     pub(super) fn withdrawable(&self, t: &Traveller, lot: &Booking, job: &Job) -> Option<u32> {
         let k = last_started(lot).filter(|k| job.covers(lot.id, *k) && lot.status != Status::Cancelled)?;
-        let (_, at) = self.last_report(&lot.steps[k as usize])?;
+        let (_, at) = last_report(&lot.steps[k as usize])?;
         let has_left = t.last_sent(lot.id).is_some_and(|leg| leg.operation() > k);
         let is_remade = self.lots(&lot.id).iter().any(|other| other.is_remake && other.id > lot.id);
         let is_recent = self.now - at <= self.fulfilment_rules().backdate_s.into();
@@ -68,7 +49,7 @@ impl State {
         let (before, id) = (self.clone(), t.jobs[j].lot);
         let mut lot = Booking::clone(self.booking(&id)?);
         let Some(k) = self.withdrawable(t, &lot, &t.jobs[j]) else { return Ok(()) };
-        let report = self.last_report(&lot.steps[k as usize]).map(|(report, _)| report);
+        let report = last_report(&lot.steps[k as usize]).map(|(report, _)| report);
         let (arrived, step) = (lot.pieces_for(k) as u32, &mut lot.steps[k as usize]);
         let Some((place, started_at)) = step.place.clone().zip(step.started_at()) else { return Ok(()) };
         let (machine, plant) = (place.machine.clone(), self.plant_name(&t.jobs[j].plant));
@@ -95,12 +76,14 @@ impl State {
                 .max(ceil_tick(self.now));
             self.put_booking(lot);
             self.put_booking(Booking { accepted_short: false, ..Booking::clone(self.booking(&t.booking)?) });
-            self.edit_occupation(&machine, &id, k, |occupation| occupation.phase = Phase::Running);
-            if !self.takes_up_again(&id, k, end, &cause) && self.last_in_hand(&id, k).is_some() {
-                self.ends_at(&id, k, place, end, &cause);
+            if self.restore_pause(&id, k).is_none() {
+                self.edit_occupation(&machine, &id, k, |occupation| occupation.phase = Phase::Running);
+                if !self.takes_up_again(&id, k, end, &cause) && self.last_in_hand(&id, k).is_some() {
+                    self.ends_at(&id, k, place, end, &cause);
+                }
+                self.count_taken_up((id, k), finished_at);
+                self.pause_if_overtaken(&id, k);
             }
-            self.count_taken_up((id, k), finished_at);
-            self.pause_if_overtaken(&id, k);
             self.on_times_measured(id, k);
             msg!("event-finish-withdrawn", "{plant} withdrew the finish of operation {k}", plant, k)
         } else if report == Some(Report::Pause) {
@@ -118,6 +101,24 @@ impl State {
         };
         t.log(self.now, t.jobs[j].id, summary);
         self.derive_state(&machine)
+    }
+}
+
+/// An operation's last report, and its time. A pause stands once other work has had the machine.
+fn last_report(step: &Step) -> Option<(Report, i64)> {
+    let started_at = match step.progress {
+        Progress::Planned => return None,
+        Progress::Finished { finished_at, .. } => return Some((Report::Finish, finished_at)),
+        Progress::Running { started_at, .. } => started_at,
+    };
+    let Some(pause) = step.pauses.last() else { return Some((Report::Start, started_at)) };
+
+    // The start of the right job has paused the one that was started by mistake.
+    let may_be_mistaken = step.pauses.len() == 1 && step.pieces_so_far() == 0;
+    match pause.resumed_at {
+        Some(at) => Some((Report::Resumption, at)),
+        None if !pause.is_overtaken => Some((Report::Pause, pause.since)),
+        None => may_be_mistaken.then_some((Report::Start, started_at)),
     }
 }
 

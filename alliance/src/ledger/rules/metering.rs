@@ -178,7 +178,7 @@ impl State {
         let is_timed_by_reports = match source {
             Source::Manual => measured_s == 0,
             // An agent may have missed the runs before a pause.
-            Source::Measured => measured_s > 0 && !lot.steps[k].pauses.is_empty(),
+            Source::Measured => !lot.steps[k].pauses.is_empty(),
             _ => false,
         };
         let reported_s = if is_timed_by_reports { span.length() } else { measured_s };

@@ -105,6 +105,9 @@ impl State {
         let others = positions.runs(first_run).filter(|run| *run != t).map(|run| &plan.tasks[run]);
         let spare: u32 =
             others.filter(|run| run.is_open()).map(|run| run.pieces.saturating_sub(run.pieces_made)).sum();
+        if self.is_outdated_own_progress(&plan.tasks[t], event) {
+            return Ok(());
+        }
         if self.resumes_own_step(&plan.tasks[t], m, event) {
             self.note_own_occupant(event, at);
             return self.pause_pool_work(&event.machine, at);
@@ -217,6 +220,15 @@ impl State {
             self.let_own_step_finish(&event.machine, rest);
         }
         Ok(())
+    }
+
+    /// Whether an agent still reports on a step whose machine a person has given to a pool job.
+    fn is_outdated_own_progress(&self, task: &Task, event: &Event) -> bool {
+        task.stage == Stage::Waiting
+            && event.is_from_agent()
+            && matches!(event.what, Happening::Progress { .. })
+            && self.stations().get(&event.machine).is_some_and(|station| self.runs_pool_job(station))
+            && self.has(Feature::JobPauses)
     }
 
     /// Whether a report starts a step again that pool work has interrupted.

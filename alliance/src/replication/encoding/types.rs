@@ -241,7 +241,7 @@ encode! {
     }
     later { 1: pauses }
 }
-encode! { struct Pause { since, resumed_at, expected_until, left_s, setup_s } }
+encode! { struct Pause { since, resumed_at, expected_until, left_s, setup_s, is_overtaken, count_before_finish } }
 encode! { struct Place { machine, start, end, changeover_s } }
 encode! {
     enum Progress {

@@ -575,6 +575,64 @@ fn an_agents_outdated_start_or_pause_changes_nothing() {
 }
 
 #[test]
+fn an_agent_that_has_not_heard_of_a_pause_does_not_end_it() {
+    let (mut shop, id) = running_bolts(0);
+    tell(&mut shop, on(1, 10), paused(id, 2));
+    shop.until(on(1, 14));
+
+    from_agent(&mut shop, 1, on(1, 9), counted(id, 1));
+    from_agent(&mut shop, 2, on(1, 13), counted(id, 5));
+    assert_eq!((running(&shop), shop.alliance.booking(&id).steps[0].pieces_so_far()), (vec![], 2));
+
+    let own = add_own(&mut shop, "OWN", 3, true);
+    tell(&mut shop, on(1, 14), started(&id, 0));
+    from_agent(&mut shop, 3, on(1, 14), counted(own, 1));
+    assert_eq!(running(&shop), [id]);
+}
+
+#[test]
+fn a_count_resumes_a_job_only_if_the_machine_has_had_time_for_it() {
+    let five_past_one = on(1, 13) + 5 * MINUTE;
+
+    for (at, pieces, has_resumed) in [(on(1, 16), 2, false), (five_past_one, 4, false), (on(1, 15), 4, true)]
+    {
+        let (mut shop, id) = running_bolts(0);
+        run_own_order(&mut shop);
+
+        tell(&mut shop, at, counted(id, pieces));
+        let step = &shop.alliance.booking(&id).steps[0];
+        assert_eq!(
+            (step.pieces_so_far(), step.pauses[0].resumed_at),
+            (pieces, has_resumed.then(|| on(1, 13)))
+        );
+    }
+}
+
+#[test]
+fn withdrawing_the_finish_of_a_paused_job_restores_its_pause_and_count() {
+    let (mut shop, id) = running_bolts(0);
+    tell(&mut shop, on(1, 10), paused(id, 2));
+    run_own_order(&mut shop);
+    tell(&mut shop, on(1, 15), made(id, 0, 8, 0));
+
+    shop.on_job("b", Action::WithdrawReport, "b").unwrap();
+    let step = &shop.alliance.booking(&id).steps[0];
+    assert_eq!((step.pause().unwrap().since, step.pieces_so_far()), (on(1, 10), 2));
+    assert_eq!(times(&shop, id), (on(1, 15), on(2, 12)));
+}
+
+#[test]
+fn a_pause_stands_after_own_work_that_was_paused_in_turn() {
+    let (mut shop, id) = running_bolts(0);
+    tell(&mut shop, on(1, 10), counted(id, 2));
+    let rush = add_own(&mut shop, "RUSH", 5, true);
+    tell(&mut shop, on(1, 10), started(&rush, 0));
+    tell(&mut shop, on(1, 13), paused(rush, 3));
+
+    assert!(shop.on_job("b", Action::WithdrawReport, "b").is_err());
+}
+
+#[test]
 fn the_runs_that_an_agent_has_missed_are_paid() {
     let (mut shop, id) = running_bolts(0);
     tell(&mut shop, on(1, 10), paused(id, 0));

@@ -119,7 +119,7 @@ impl JobTracker {
 
         self.running = None;
         self.leave_activity_unattributed();
-        self.set_aside(work, at_ms, Origin::Agent { until_ms: pause.until_ms });
+        self.set_aside(work, at_ms, Origin::Console { until_ms: pause.until_ms });
         Ok(response)
     }
 

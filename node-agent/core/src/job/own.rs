@@ -78,7 +78,7 @@ impl JobTracker {
         }
 
         let since_ms = own.active_until_ms;
-        self.set_aside(own, since_ms, Origin::Agent { until_ms: None });
+        self.set_aside(own, since_ms, Origin::OtherWork);
         None
     }
 

@@ -4,6 +4,8 @@
 //!   paused. It then gets no activity and reports no progress.
 //! - It **resumes** like any item starts, or when the list shows it as running again. Its count,
 //!   time and energy continue. An own step starts anew instead, with the pieces that are left.
+//! - Activity does not end a pause for which nobody has named other work or a time, because it
+//!   probably belongs to the work that the pause was made for.
 //!
 //! The list lags behind the agent's own reports, so only a change in it pauses or resumes a job.
 
@@ -29,10 +31,12 @@ pub(super) struct PausedJob {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Origin {
-    /// At this agent, with the expected resumption if a person named one.
-    Agent { until_ms: Option<i64> },
-    /// On the dispatch list.
-    List,
+    /// At this agent's console, with the expected resumption if the person named one.
+    Console { until_ms: Option<i64> },
+    /// At this agent, when other work started.
+    OtherWork,
+    /// On the dispatch list. It is open-ended if that plans neither other work nor a wait before the rest.
+    List { is_open_ended: bool },
 }
 
 impl JobTracker {
@@ -44,7 +48,7 @@ impl JobTracker {
         options: &Options,
         events: &mut Vec<MachineEvent>,
     ) {
-        let Some(work) = self.running.take().filter(Running::can_pause) else { return };
+        let Some(mut work) = self.running.take().filter(Running::can_pause) else { return };
 
         // The next start tells the coordinator of the pause, but not of the count.
         if work.item.is_own || work.pieces_so_far() > work.item.pieces_made {
@@ -54,7 +58,7 @@ impl JobTracker {
         if work.item.is_own && !next.is_own {
             self.interrupted_own = Some(Box::new(work));
         } else {
-            self.set_aside(work, at_ms, Origin::Agent { until_ms: None });
+            self.set_aside(work, at_ms, Origin::OtherWork);
         }
     }
 
@@ -96,8 +100,9 @@ impl JobTracker {
     /// Pauses the current operation if the new list is the first to show it as paused.
     pub(super) fn pause_as_listed(&mut self) {
         let Some(Running { item: known, .. }) = &self.running else { return };
-        let is_newly_paused = !known.paused && self.listed_item(known).is_some_and(|item| item.paused);
-        if !is_newly_paused || known.is_own && !self.is_pool_work_running() {
+        let Some(rest) = self.listed_item(known).filter(|item| item.paused && !known.paused) else { return };
+        let is_open_ended = rest.start_ms <= self.at_ms + MERGED_GAP_MS;
+        if known.is_own && !self.is_pool_work_running() {
             return;
         }
 
@@ -106,7 +111,7 @@ impl JobTracker {
         if work.item.is_own {
             self.interrupted_own = Some(Box::new(work));
         } else {
-            self.set_aside(work, self.at_ms, Origin::List);
+            self.set_aside(work, self.at_ms, Origin::List { is_open_ended });
             self.resume_own_work_as_listed();
         }
     }
@@ -158,13 +163,15 @@ impl JobTracker {
         !is_current && (item.paused || self.paused_job(item).is_some())
     }
 
-    /// Whether a person has paused an item until later, and the list does not show that yet.
+    /// Whether activity must not resume an item: its pause is open-ended, or lasts longer than the list shows yet.
     pub(super) fn is_put_off(&self, item: &Item, at_ms: i64) -> bool {
         match self.paused_job(item).map(|job| job.origin) {
-            Some(Origin::Agent { until_ms: Some(until_ms) }) => {
+            Some(Origin::Console { until_ms: Some(until_ms) }) => {
                 !item.paused && at_ms + MERGED_GAP_MS < until_ms
             }
-            _ => false,
+            Some(Origin::Console { until_ms: None }) => true,
+            Some(Origin::List { is_open_ended }) => is_open_ended,
+            Some(Origin::OtherWork) | None => false,
         }
     }
 
@@ -201,9 +208,9 @@ impl PausedJob {
     fn is_resumed(&self, listed: &Item) -> bool {
         let known = &self.work.item;
         let is_later = match self.origin {
-            Origin::List => true,
-            Origin::Agent { .. } if known.paused => listed.start_ms + TICK_MS > self.since_ms,
-            Origin::Agent { .. } => listed.start_ms > self.since_ms,
+            Origin::List { .. } => true,
+            _ if known.paused => listed.start_ms + TICK_MS > self.since_ms,
+            _ => listed.start_ms > self.since_ms,
         };
 
         listed.begun && !listed.is_own && is_later
@@ -254,13 +261,12 @@ impl Running {
         self.end_run();
     }
 
-    /// Takes over a count that a person has reported elsewhere. A lower one may only be out of
-    /// date, unless the list has lowered it.
+    /// Takes over a count that a person has reported elsewhere. A lower one may be the agent's own last report.
     fn follow_listed_count(&mut self, listed: &Item) {
         let is_higher = listed.pieces_made > self.pieces_so_far();
-        let is_lowered = listed.pieces_made < self.item.pieces_made;
+        let is_entered = ![self.item.pieces_made, self.reported_pieces].contains(&listed.pieces_made);
 
-        if is_higher || is_lowered {
+        if is_higher || is_entered {
             self.enter_count(listed.pieces_made);
         }
     }

@@ -38,6 +38,7 @@ structs! {
     }
     Pause => pb::Pause {
         since: since_s, resumed_at: resumed_at_s as maybe, expected_until: expected_until_s, left_s, setup_s,
+        is_overtaken, count_before_finish as maybe_count,
     }
     Booking => pb::Booking {
         id, buyer, order as lot_order, status, steps, promise as present("booking.promise"),
@@ -71,6 +72,7 @@ variants! {
 }
 
 map!(mod maybe, Option<i64> => Option<i64>, |own| *own, |wire| Ok(wire));
+map!(mod maybe_count, Option<u32> => Option<u32>, |own| *own, |wire| Ok(wire));
 map!(mod unchecked, MachineId => String, |own| own.wire(), |text| Ok(MachineId::trusted(&text)));
 map! {
     mod progress, Progress => (i32, i64, i64, u32, i64, u64, bool),

@@ -65,6 +65,11 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
         "resumes_own_step",
         "an_own_step_pauses_for_a_pool_start_and_resumes_by_its_own",
     ),
+    (
+        "own/rules/reports.rs",
+        "is_outdated_own_progress",
+        "an_agent_that_has_not_heard_of_a_pause_does_not_end_it",
+    ),
     ("rules/upgrade.rs", "bill_all", "bookings_finished_before_the_upgrade_are_billed_on_request"),
     ("arrange/rules.rs", "readdress", "sub_lots_rush_orders_and_amendments_keep_every_rule"),
     // A recorded log has no actors, damaged plans or restores, and is too short to fill a quota.

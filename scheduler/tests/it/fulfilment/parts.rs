@@ -26,7 +26,8 @@ async fn an_answer_is_booked_and_repeats_prefer_its_plant() {
     let todos = gamma.rpc("FulfilmentService/ListTodos", json!({})).await.ok();
     assert_eq!((&todos["dueCount"], &todos["enquiries"][0]["enquiryId"]), (&json!(1), &id));
 
-    let times = json!({ "enquiryId": id, "plantId": "gamma", "route": shaft(&["lathe"])["route"], "oneOffFen": 500, "text": "jaws" });
+    let mut times = json!({ "enquiryId": id, "plantId": "gamma", "route": shaft(&["lathe"])["route"], "oneOffFen": 500, "text": "jaws" });
+    times["route"][0]["pause"] = "PAUSE_RULE_NEVER".into();
     let sent = write(&gamma, "EnquiryService/AnswerEnquiry", times).await.ok();
     assert!(!sent.to_string().contains("acme") && sent["enquiry"]["order"]["budgetFen"].is_null(), "{sent}");
     let answered =
@@ -53,6 +54,7 @@ async fn an_answer_is_booked_and_repeats_prefer_its_plant() {
     let mut repeat = buyer.rpc("PartLibraryService/GetPart", json!({ "number": "zx-1" })).await.ok()["part"]
         ["order"]
         .take();
+    assert_eq!(repeat["route"][0]["pause"], "PAUSE_RULE_NEVER");
     (repeat["quantity"], repeat["dueS"]) = (20.into(), order["dueS"].clone());
     let quoted = buyer.rpc("BookingService/Quote", json!({ "order": repeat })).await.ok();
     assert!(

@@ -97,9 +97,37 @@ fn a_backdated_pause_takes_back_the_time_since() {
     shop.play("20 cuts, 50 rests");
     shop.pause(50, ManualPause { at_ms: Some(20 * MINUTE), ..ManualPause::default() }).unwrap();
 
+    shop.start(100, "a").unwrap();
     shop.play("100 cuts, 110 #3, 120 #4");
     assert_eq!(shop.story(), "20 paused a good 2, 100 started a, 120 finished a good 4 in 40 min");
     assert_eq!(shop.energy_wh(), 4_000);
+}
+
+#[test]
+fn the_work_for_which_a_person_has_paused_a_job_does_not_resume_it() {
+    for is_at_console in [true, false] {
+        let mut shop = Shop::half_done(lot());
+        if is_at_console {
+            shop.pause(20, ManualPause::default()).unwrap();
+            shop.events.clear();
+        }
+
+        shop.list([rest(20, 2)]);
+        shop.play("22 cuts, 32 #3, 42 #4, 42 rests");
+        shop.list([rest(90, 2)]);
+        shop.play("90 cuts, 100 #5, 110 #6");
+        assert_eq!(shop.events, []);
+    }
+}
+
+#[test]
+fn a_persons_count_at_a_pause_replaces_a_higher_one_of_the_counter() {
+    let lot = item("a", 0, 80, 8);
+    let mut shop = Shop::half_done(lot.clone());
+    shop.play("20 cuts, 25 #3, 30 #5, 30 rests");
+
+    shop.list([DispatchItem { paused: true, pieces_made: 4, ..lot }]);
+    assert_eq!(shop.tracker.paused_jobs[0].work.pieces_so_far(), 4);
 }
 
 #[test]
