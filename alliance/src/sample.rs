@@ -123,6 +123,7 @@ pub fn operation(class: MachineClass, family: &str, minutes: i64) -> Operation {
         run_s_per_piece: minutes * MINUTE,
         splittable: false,
         between_pieces: false,
+        forbids_pauses: false,
         run_ms_per_piece: 0,
         run_s_per_lot: 0,
         wait_s: 0,

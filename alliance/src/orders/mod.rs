@@ -19,4 +19,5 @@ pub mod price;
 pub mod reference_rules;
 mod register;
 pub mod retention;
+pub(crate) mod runs;
 pub(crate) mod tables;

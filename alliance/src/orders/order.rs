@@ -50,6 +50,8 @@ pub struct Operation {
     pub splittable: bool,
     /// With `splittable`: it pauses only during setup and between pieces.
     pub between_pieces: bool,
+    /// Without `splittable`: its order says so explicitly. Until format 21, it also followed from saying nothing.
+    pub forbids_pauses: bool,
     /// Run time of one piece where that is not whole seconds, ms; else 0. `run_s_per_piece` is this, rounded up.
     pub run_ms_per_piece: i64,
     /// Run time of a lot, whatever its quantity and the machine's speed, seconds.

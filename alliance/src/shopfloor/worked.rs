@@ -9,8 +9,8 @@
 use super::usage::joined;
 use crate::base::window::Window;
 use crate::orders::booking::Booking;
-use crate::orders::pause::Run;
 use crate::orders::price;
+use crate::orders::runs::Run;
 use crate::schedule::line::{MachineState, Station};
 use crate::shopfloor::totals::DAY_S;
 use crate::state::State;

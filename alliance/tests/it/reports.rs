@@ -582,6 +582,7 @@ fn work_that_is_taken_up_again_after_other_work_has_its_machine() {
     assert!(alliance.booking(&first).steps[0].pause().is_some(), "the second one has the machine");
     at(&mut alliance, NINE, "m1", finished(&second, 0));
     let waiting = alliance.book_mill("a", 60, "m1", NINE + 30 * MINUTE);
+    at(&mut alliance, NINE + 15 * MINUTE, "m1", started(&first, 0));
     at(&mut alliance, NINE + 15 * MINUTE, "m1", progress(&first, 0, TEN));
     assert_eq!(alliance.place(&first, 0), Some(("m1".into(), NINE + 15 * MINUTE, TEN)));
     assert!(alliance.place(&waiting, 0).is_none_or(|(.., start, _)| start >= TEN), "it gives way");

@@ -196,7 +196,7 @@ fn work_that_is_taken_up_again_is_in_hand_again() {
     at(&mut alliance, EIGHT, started(&first, 0));
     at(&mut alliance, EIGHT + 30 * MINUTE, started(&second, 0));
     at(&mut alliance, NINE, finished(&second, 0));
-    at(&mut alliance, NINE + 30 * MINUTE, progress(&first, 0, NOON));
+    at(&mut alliance, NINE + 30 * MINUTE, started(&first, 0));
     at(&mut alliance, NINE + 90 * MINUTE, finished(&first, 0));
     assert_eq!(whole(&alliance).busy_s(), 2 * HOUR);
 }

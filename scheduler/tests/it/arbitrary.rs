@@ -126,6 +126,7 @@ fn any_order(r: &mut Rng) -> Order {
                 run_s_per_piece: any_u32(r).into(),
                 splittable: r.chance(50),
                 between_pieces: false,
+                forbids_pauses: false,
                 run_ms_per_piece: 0,
                 run_s_per_lot: any_u32(r).into(),
                 wait_s: any_u32(r).into(),

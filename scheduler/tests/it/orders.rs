@@ -155,6 +155,25 @@ async fn each_pause_rule_gives_its_own_date_or_names_the_cause() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_amendment_that_states_no_pause_rule_keeps_an_order_from_pausing() {
+    let shop = Shop::with(1, &ONE_SHIFT, |_| {}).await;
+    let rule_of = |booking: v1::Booking| booking.order.unwrap().route[0].pause();
+    let lot = |quantity: u32, rule: PauseRule| with_op(shop.lot(quantity, 9), |op| op.set_pause(rule));
+
+    for (booked, shown) in
+        [(PauseRule::Never, PauseRule::Never), (PauseRule::Automatic, PauseRule::Unspecified)]
+    {
+        let id = shop.buyer.book(lot(5, booked)).await.id;
+
+        let amended = shop.amend(amendment(&id, lot(6, PauseRule::Unspecified))).await.unwrap();
+        assert_eq!(rule_of(amended), shown);
+
+        let amended = shop.amend(amendment(&id, lot(6, PauseRule::BetweenPieces))).await.unwrap();
+        assert_eq!(rule_of(amended), PauseRule::BetweenPieces);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn real_routes_have_their_dates_and_prices() {
     let shop =
         Shop::with(1, &[(8, 20)], |m| (m.setup_rate_fen_per_hour, m.setup_families) = (10_000, vec![])).await;

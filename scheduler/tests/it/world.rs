@@ -237,6 +237,7 @@ impl World {
                 run_s_per_piece: r.within(1, 1200),
                 splittable: r.chance(40),
                 between_pieces: false,
+                forbids_pauses: false,
                 run_ms_per_piece: 0,
                 run_s_per_lot: 0,
                 wait_s: 0,

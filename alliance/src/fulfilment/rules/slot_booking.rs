@@ -211,6 +211,7 @@ impl State {
             run_s_per_piece: 0,
             splittable: false,
             between_pieces: false,
+            forbids_pauses: false,
             run_ms_per_piece: 0,
             run_s_per_lot: request.length_s,
             wait_s: 0,

@@ -36,6 +36,7 @@ fn any_operation(class: MachineClass) -> Operation {
         run_s_per_piece: 0,
         splittable: false,
         between_pieces: false,
+        forbids_pauses: false,
         run_ms_per_piece: 0,
         run_s_per_lot: 0,
         wait_s: 0,

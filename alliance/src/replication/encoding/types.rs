@@ -184,7 +184,7 @@ encode! {
     struct Operation {
         class, axes_min, tolerance_um, certificates, setup_family, setup_s, run_s_per_piece, splittable,
     }
-    later { 1: between_pieces, 2: run_ms_per_piece, 3: run_s_per_lot, 4: wait_s, 5: outside_step }
+    later { 1: between_pieces, 2: run_ms_per_piece, 3: run_s_per_lot, 4: wait_s, 5: outside_step, 6: forbids_pauses }
 }
 encode! {
     struct Order {

@@ -4,7 +4,7 @@
 //! planner may call that function more than once, each time on a newer state.
 
 use super::booking::{self, read_id, read_terms, shown_lots, visible};
-use super::order::{self, Automatic};
+use super::order::{self, Automatic, WithoutPauses};
 use super::path;
 use super::status::{self, refused};
 use super::{Core, booked_times, key};
@@ -78,6 +78,7 @@ struct Amendment {
     terms: Terms,
     fee_max_fen: i64,
     omitted: Omitted,
+    without_pauses: WithoutPauses,
 }
 
 /// The parts that a request leaves out. They stay as booked.
@@ -117,6 +118,7 @@ impl Amendment {
         let base =
             request.base_order.map(wire::read_order).transpose().map_err(|refusal| refused(&refusal))?;
 
+        let without_pauses = WithoutPauses::of(request.order.as_ref());
         let mut order = order::read(core, request.order).map(Arc::new);
         if let Ok(amended) = &order
             && let Some(buyer) = buyer_of(core, caller, id)
@@ -127,7 +129,7 @@ impl Amendment {
             }
         }
 
-        Ok(Amendment { id, order, base, terms, fee_max_fen: request.fee_max_fen, omitted })
+        Ok(Amendment { id, order, base, terms, fee_max_fen: request.fee_max_fen, omitted, without_pauses })
     }
 
     fn propose(&self, state: &State, caller: &Caller) -> Result<Proposal, Refusal> {
@@ -156,6 +158,7 @@ impl Amendment {
         self.check_base(&current)?;
 
         let mut amended = self.with_kept_supplies(Arc::unwrap_or_clone(requested), &current);
+        self.without_pauses.keep(&current, &mut amended);
         self.merge_options(&current, &mut amended);
         self.merge_details(&current, &mut amended);
         check_line(state, &whole.first.buyer, &current, &amended)?;

@@ -2,9 +2,10 @@
 //! they are filled in again when that order is quoted or booked.
 
 use crate::wire::booking as wire;
-use millpool_alliance::State;
 use millpool_alliance::parts::{Enquiry, WholeAnswer};
+use millpool_alliance::{Order, State};
 use millpool_proto::v1;
+use std::sync::Arc;
 
 pub(super) fn is_timed(step: &v1::Operation) -> bool {
     step.run_s_per_piece > 0 || step.run_ms_per_piece > 0 || step.run_s_per_lot > 0
@@ -34,9 +35,9 @@ pub(super) fn buyers_order(state: &State, enquiry: &Enquiry, whole: &WholeAnswer
     order
 }
 
-/// The route of the answer that an order without times names.
-pub(super) fn answered_route(state: &State, order: &v1::Order) -> Option<Vec<v1::Operation>> {
-    let named = order.options.as_ref()?.answer.as_ref().filter(|_| !order.route.iter().all(is_timed))?;
+/// Gives an order without times the route of the answer that it names. Returns that answer's order.
+pub(super) fn restore_route(state: &State, order: &mut v1::Order) -> Option<Arc<Order>> {
+    let named = order.options.as_ref()?.answer.as_ref()?;
     let enquiry = state.enquiry(&named.enquiry_id)?;
     let first = enquiry.plants.iter().find(|asked| asked.plant.as_str() == named.plant_id)?;
 
@@ -44,5 +45,9 @@ pub(super) fn answered_route(state: &State, order: &v1::Order) -> Option<Vec<v1:
         whole.order.booked_answer().is_some_and(|answer| answer.one_off_fen == named.one_off_fen)
     };
     let whole = state.whole_answers(enquiry, first).into_iter().find(is_named)?;
-    keeps_minutes(state, enquiry, &whole).then(|| wire::order(&whole.order).route)
+
+    if !order.route.iter().all(is_timed) && keeps_minutes(state, enquiry, &whole) {
+        order.route = wire::order(&whole.order).route;
+    }
+    Some(whole.order)
 }

@@ -26,6 +26,35 @@ impl Automatic {
     }
 }
 
+/// The indices of the operations for which a request does not ask for pauses.
+#[derive(Clone, Debug)]
+pub(super) struct WithoutPauses(Vec<usize>);
+
+impl WithoutPauses {
+    pub(super) fn of(order: Option<&v1::Order>) -> Self {
+        let asks_for_none = |op: &v1::Operation| match op.pause() {
+            v1::PauseRule::Unspecified => !op.splittable,
+            rule => rule == v1::PauseRule::Never,
+        };
+
+        let route = order.into_iter().flat_map(|order| &order.route).enumerate();
+        WithoutPauses(route.filter(|(_, op)| asks_for_none(op)).map(|(k, _)| k).collect())
+    }
+
+    /// Lets those that may not pause in the stored order, which the request continues, keep that rule.
+    pub(super) fn keep(&self, stored: &Order, order: &mut Order) {
+        for k in &self.0 {
+            if let (Some(old), Some(new)) = (stored.route.get(*k), order.route.get_mut(*k))
+                && !old.splittable
+            {
+                new.splittable = false;
+                new.between_pieces = false;
+                new.forbids_pauses = old.forbids_pauses;
+            }
+        }
+    }
+}
+
 /// Reads an order, and decides on its automatic pause rules.
 pub(super) fn read(core: &Core, order: Option<v1::Order>) -> Result<Order, Refusal> {
     read_for(core, None, order)
@@ -33,15 +62,17 @@ pub(super) fn read(core: &Core, order: Option<v1::Order>) -> Result<Order, Refus
 
 /// [`read`] with the times that are expected of a buyer's work, on which the pause rules depend.
 fn read_for(core: &Core, buyer: Option<&Caller>, mut order: Option<v1::Order>) -> Result<Order, Refusal> {
-    if let Some(order) = order.as_mut().filter(|order| buyer.is_some() && order.options.is_some())
-        && let Some(route) =
-            core.consensus.with_view(|view| super::answer_times::answered_route(&view.state.0, order))
-    {
-        order.route = route;
+    let mut answered = None;
+    if let Some(order) = order.as_mut().filter(|order| buyer.is_some() && order.options.is_some()) {
+        answered = core.consensus.with_view(|view| super::answer_times::restore_route(&view.state.0, order));
     }
 
-    let automatic = Automatic::of(order.as_ref());
+    let (automatic, without_pauses) = (Automatic::of(order.as_ref()), WithoutPauses::of(order.as_ref()));
     let mut order = read_order(core, order)?;
+    if let Some(answered) = answered {
+        without_pauses.keep(&answered, &mut order);
+    }
+
     match buyer {
         Some(buyer) => {
             core.consensus.with_view(|view| view.state.0.add_expected_times(&buyer.id, &mut order))

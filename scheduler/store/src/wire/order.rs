@@ -27,7 +27,7 @@ structs! {
 }
 structs! {
     mod operation(index: usize), Operation => v1::Operation {
-        splittable & between_pieces: splittable & pause as pause(index),
+        splittable & between_pieces & forbids_pauses: splittable & pause as pause(index),
         class: class & class_name as named_class(&format_args!("order.route[{index}].class")),
         axes_min, tolerance_um, certificates, setup_family, setup_s as unsigned,
         run_s_per_piece & run_ms_per_piece as run_time, run_s_per_lot as unsigned, wait_s as unsigned, outside_step,
@@ -68,22 +68,23 @@ map! {
     }
 }
 map! {
-    mod pause(index: usize), bool, bool => (bool, i32),
-    |splittable, between_pieces| {
+    mod pause(index: usize), bool, bool, bool => (bool, i32),
+    |splittable, between_pieces, forbids_pauses| {
         let rule = match (*splittable, *between_pieces) {
             (_, true) => PauseRule::BetweenPieces,
-            (true, false) => PauseRule::Unspecified,
-            (false, false) => PauseRule::Never,
+            (false, false) if *forbids_pauses => PauseRule::Never,
+            _ => PauseRule::Unspecified,
         };
         (*splittable, rule.into())
     },
     |(splittable, pause)| match PauseRule::try_from(pause) {
-        // Orders from before format 21 say this for never. `read_client_order` has today's default.
-        Ok(PauseRule::Unspecified) => Ok((splittable, false)),
+        // Stored orders say this for never. `read_client_order` has today's default.
+        Ok(PauseRule::Unspecified) => Ok((splittable, false, false)),
+        Ok(PauseRule::Never) => Ok((false, false, true)),
         // The API decides on the automatic rule once it has the order.
-        Ok(PauseRule::Never | PauseRule::Automatic) => Ok((false, false)),
-        Ok(PauseRule::BetweenPieces) => Ok((true, true)),
-        Ok(PauseRule::Anywhere) => Ok((true, false)),
+        Ok(PauseRule::Automatic) => Ok((false, false, false)),
+        Ok(PauseRule::BetweenPieces) => Ok((true, true, false)),
+        Ok(PauseRule::Anywhere) => Ok((true, false, false)),
         Err(_) => {
             let accepted = "never, between pieces, anywhere or automatic";
             Err(unknown_enum(&format!("order.route[{index}].pause"), pause, accepted))

@@ -98,7 +98,7 @@ function outsideSteps(name: string, waitS: number): OutsideStep[] {
 }
 
 function stepsOf(operation: Operation, read?: NcProgram): Step[] {
-  const pause = operation.pause || (operation.splittable ? PauseRule.ANYWHERE : PauseRule.BETWEEN_PIECES);
+  const pause = operation.pause || (operation.splittable ? PauseRule.ANYWHERE : PauseRule.NEVER);
   const step = machineStep({
     ...typedOf(OPERATION, { ...operation, className: classId(operation) }),
     runMin: decimalOf(operation.runMsPerPiece || operation.runSPerPiece * 1000, 60_000),

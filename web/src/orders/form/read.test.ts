@@ -66,11 +66,11 @@ test('round stock of an unknown material weighs as steel', () => {
   );
 });
 
-test('an operation that states no rule pauses between pieces', () => {
+test('a stored operation that states no rule keeps the one that it has', () => {
   const { steps } = draftOf(create(OrderSchema, { route: [{}, { splittable: true }, { pause: PauseRule.NEVER }] }));
-  const { BETWEEN_PIECES, ANYWHERE, NEVER } = PauseRule;
+  const { ANYWHERE, NEVER } = PauseRule;
 
-  expect(steps).toMatchObject([{ pause: BETWEEN_PIECES }, { pause: ANYWHERE }, { pause: NEVER }]);
+  expect(steps).toMatchObject([{ pause: NEVER }, { pause: ANYWHERE }, { pause: NEVER }]);
 });
 
 test('a search for a group finds its grades', () => {

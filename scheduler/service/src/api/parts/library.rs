@@ -20,6 +20,11 @@ fn shown(state: &State, part: &Arc<Part>) -> v1::LibraryPart {
     let (number, revision) = part.order.part_name();
     let mut order = wire::order(&part.order);
     order.material_ids.clear();
+    // A larger lot may no longer fit into one shift.
+    for step in order.route.iter_mut().filter(|step| step.pause == 0 && !step.splittable) {
+        step.set_pause(v1::PauseRule::Automatic);
+    }
+
     let makers = state.makers_of(&part.buyer, (number, revision));
     if !makers.is_empty() {
         order.options.get_or_insert_default().preferred_plant_ids = makers.wire();

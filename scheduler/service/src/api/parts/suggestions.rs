@@ -191,6 +191,7 @@ fn copy_times(from: &Operation, step: &mut Operation) {
     step.run_s_per_lot = from.run_s_per_lot;
     step.splittable = from.splittable;
     step.between_pieces = from.between_pieces;
+    step.forbids_pauses = from.forbids_pauses;
 }
 
 /// Keeps a stated setup. A long piece may pause anywhere, so that it need not fit into a shift.
@@ -202,6 +203,7 @@ fn set_lot_time(step: &mut Operation, lot_s: i64, quantity: i64) {
     step.run_s_per_piece = ((lot_s - step.setup_s) / quantity).max(1);
     step.splittable = true;
     step.between_pieces = step.run_s_per_piece <= HOUR_S;
+    step.forbids_pauses = false;
 }
 
 /// The days in which a plant's plan can finish its steps of the answer in `trial`, without
