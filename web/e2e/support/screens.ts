@@ -33,7 +33,7 @@ export const invalid = (page: Page, label: string): Locator =>
 export async function visit(page: Page, path: string) {
   const old = await page.locator('h1').first().elementHandle();
   await page.evaluate((path) => {
-    history.pushState(null, '', path);
+    history.pushState({ key: String(Math.random()) }, '', path);
     dispatchEvent(new PopStateEvent('popstate'));
   }, path);
   await old!.waitForElementState('hidden');
