@@ -633,6 +633,31 @@ fn a_pause_stands_after_own_work_that_was_paused_in_turn() {
 }
 
 #[test]
+fn a_finish_is_questioned_by_the_time_worked() {
+    let (mut shop, id) = running_bolts(0);
+    tell(&mut shop, on(1, 9), paused(id, 0));
+    tell(&mut shop, on(2, 8), started(&id, 0));
+    shop.until(on(2, 8) + 10 * MINUTE);
+
+    assert_eq!(shop.report("b", made(id, 0, 8, 0)).unwrap_err().field, "confirmed");
+}
+
+#[test]
+fn an_overrun_warning_leaves_out_the_pause() {
+    let mut shop = shop();
+    let id = book(&mut shop, bolts(10, 0), on(1, 8));
+    tell(&mut shop, on(1, 8), started(&id, 0));
+    tell(&mut shop, on(1, 9), paused(id, 0));
+    tell(&mut shop, on(2, 8), started(&id, 0));
+
+    tell(&mut shop, on(2, 9), progress(&id, 0, on(4, 9)));
+    assert_eq!(shop.job("b").counter.unwrap().times[0].run_ms_per_piece, 7_200_000);
+
+    let marks = &shop.alliance.state.outcome_record(id).unwrap().marks;
+    assert!(marks.iter().any(|mark| mark.kind == MarkKind::EarlyCounter));
+}
+
+#[test]
 fn the_runs_that_an_agent_has_missed_are_paid() {
     let (mut shop, id) = running_bolts(0);
     tell(&mut shop, on(1, 10), paused(id, 0));

@@ -70,6 +70,13 @@ const TESTED_ELSEWHERE: &[(&str, &str, &str)] = &[
         "is_outdated_own_progress",
         "an_agent_that_has_not_heard_of_a_pause_does_not_end_it",
     ),
+    (
+        "rules/reports.rs",
+        "Some(_) if self.has(Feature::WorkedTime)",
+        "a_finish_is_questioned_by_the_time_worked",
+    ),
+    ("rules/counters.rs", "Feature::WorkedTime", "an_overrun_warning_leaves_out_the_pause"),
+    ("fair/stopping.rs", "Feature::WorkedTime", "an_overrun_warning_leaves_out_the_pause"),
     ("rules/upgrade.rs", "bill_all", "bookings_finished_before_the_upgrade_are_billed_on_request"),
     ("arrange/rules.rs", "readdress", "sub_lots_rush_orders_and_amendments_keep_every_rule"),
     // A recorded log has no actors, damaged plans or restores, and is too short to fill a quota.
