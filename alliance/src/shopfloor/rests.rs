@@ -29,10 +29,16 @@ impl State {
         let paused = self.paused_work().filter(|(machine, id, _)| is_concerned(machine, id));
         let machines: BTreeSet<MachineId> = paused.map(|(machine, ..)| machine.clone()).collect();
 
+        // A setting, such as a new offer, delays nobody. The next tick follows it.
+        let may_delay = matches!(
+            command,
+            Command::Tick | Command::Fulfil(_) | Command::Report { .. } | Command::ReportManually { .. }
+        );
+
         for machine in machines {
             let before = self.clone();
             let Some(station) = before.stations().get(&machine) else { continue };
-            self.plan_rests_on(&cause_on(station, &before));
+            self.plan_rests_on(&cause_on(station, &before), may_delay);
         }
     }
 
@@ -51,7 +57,7 @@ impl State {
     }
 
     /// Plans the rests on the machine of a cause.
-    pub(crate) fn plan_rests_on(&mut self, cause: &Cause) -> Option<()> {
+    pub(crate) fn plan_rests_on(&mut self, cause: &Cause, may_delay: bool) -> Option<()> {
         let machine = &cause.machine;
         self.paused_work().find(|(on, ..)| on == machine)?;
 
@@ -70,6 +76,8 @@ impl State {
         for (lot, operation) in paused {
             let old = station.find(&lot.id, operation).map(|at| station.line[at]);
             let new = before.next_rest(station, lot, operation as usize, old.as_ref(), free);
+            let is_later = new.zip(old).is_some_and(|(new, old)| new.end > old.end);
+            let new = if is_later && !may_delay { old } else { new };
             free = new.map_or(free, |rest| rest.end);
 
             if new != old {

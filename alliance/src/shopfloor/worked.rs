@@ -133,6 +133,8 @@ impl State {
     pub(super) fn stated_s(&self, lot: &Booking, k: usize, pieces: i64) -> i64 {
         let place = lot.steps[k].place.as_ref();
         let station = place.and_then(|place| self.stations().get(&place.machine));
+        // An agent's count can be any number.
+        let pieces = pieces.min(lot.order.quantity);
 
         place.zip(station).map_or(0, |(place, station)| {
             place.changeover_s + price::reckon(&lot.order.route[k], pieces, &station.machine).work_s

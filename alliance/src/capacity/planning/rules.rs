@@ -262,7 +262,7 @@ impl State {
             let kept_waiting = self.displace_kept_waiting(&cause);
             self.resolve_conflicts([machine].into(), kept_waiting, &cause);
             self.retime_running(&cause);
-            self.plan_rests_on(&cause);
+            self.plan_rests_on(&cause, true);
         }
         self.lost_since(before)
     }

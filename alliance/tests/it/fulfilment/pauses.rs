@@ -658,6 +658,29 @@ fn an_overrun_warning_leaves_out_the_pause() {
 }
 
 #[test]
+fn an_agents_absurd_count_earns_only_the_time_worked() {
+    let (mut shop, id) = running_bolts(0);
+    tell(&mut shop, on(1, 10), paused(id, 2));
+    tell(&mut shop, on(1, 12), started(&id, 0));
+
+    shop.until(on(1, 16));
+    from_agent(&mut shop, 1, on(1, 16), made(id, 0, u32::MAX, 1));
+    assert!(paid_s(&shop, id) <= 6 * HOUR);
+}
+
+#[test]
+fn a_new_offer_does_not_delay_a_rest() {
+    let mut shop = shop_lending([1]);
+    let id = book(&mut shop, bolts(8, 0), on(1, 8));
+    tell(&mut shop, on(1, 8), started(&id, 0));
+    let pause = Happening::Paused { booking: id, operation: 0, pieces_good: 2, expected_until: on(2, 8) };
+    tell(&mut shop, on(1, 10), pause);
+
+    shop.run("b", Command::CreateOffer(offer("later", "b", &[(on(8, 8), on(8, 17))]))).unwrap();
+    assert_eq!(times(&shop, id), (on(2, 8), on(2, 14)));
+}
+
+#[test]
 fn the_runs_that_an_agent_has_missed_are_paid() {
     let (mut shop, id) = running_bolts(0);
     tell(&mut shop, on(1, 10), paused(id, 0));
