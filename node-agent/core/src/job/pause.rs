@@ -3,7 +3,7 @@
 //! - A job **pauses** by a manual report, when other work starts, or when the list shows it as
 //!   paused. It then gets no activity and reports no progress.
 //! - It **resumes** like any item starts, or when the list shows it as running again. Its count,
-//!   time and energy continue. An own step starts anew instead, with the pieces that are left.
+//!   time and energy continue. An own step restarts instead, with the pieces that are left.
 //! - Activity does not end a pause for which nobody has named other work or a time, because it
 //!   probably belongs to the work that the pause was made for.
 //!

@@ -242,7 +242,7 @@ fn a_job_on_the_machines_own_list_resumes_only_after_it_has_stopped() {
 }
 
 #[test]
-fn a_paused_own_step_starts_anew_with_the_pieces_that_are_left() {
+fn a_paused_own_step_restarts_with_the_pieces_that_are_left() {
     let mut shop = Shop::half_done(own_step());
     shop.pause(20, ManualPause::default()).unwrap();
     shop.start(30, "w").unwrap();
